@@ -181,7 +181,7 @@ export class World {
 
   /**
    * Runs code on machines, all at once, in virtual time. `fetch`, `node:http`, timers, `Date` and chance are the
-   * simulation's inside it: production code runs as it is. Ends when all of it has ended, or at its time.
+   * simulation's inside it. Ends when all of it has ended, or at its time.
    *
    * @throws what escapes from the code. An error says so when it waits for something outside of the simulation.
    */
