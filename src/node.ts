@@ -4,6 +4,6 @@
  * @module etcdsim/node
  */
 
-export { loadScenario } from './files.ts'
 export * from './index.ts'
+export { loadScenario } from './load-scenario.ts'
 export { packagedScenarios, packageVersion } from './package.ts'

@@ -3,10 +3,10 @@ import { join, sep } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { type Plugin as BuildPlugin, build } from 'esbuild'
 import type { Plugin } from 'vitest/config'
-import { FOR_CHECKOUT } from './build/bundle.ts'
+import { FOR_CHECKOUT } from '../scripts/build/bundle.ts'
 
 /** What tests import by itself: the page, and what runs as soon as it is loaded. */
-const APART = /^src\/(web\/|cli\/main\.ts$)/
+const APART = /^src\/frontends\/(web\/|cli\/main\.ts$)/
 
 /**
  * Lets tests import the sources from one bundle. Loaded file by file, a simulation takes half as long again: V8 does
@@ -41,7 +41,7 @@ export async function bundledSource(root: string): Promise<Plugin> {
   }
 }
 
-/** A file as the bundle exports it: `src/go/url.ts` as `src_go_url_ts`. */
+/** A file as the bundle exports it: `src/base/go/url.ts` as `src_go_url_ts`. */
 const nameOf = (file: string): string => file.replace(/\W/g, '_')
 
 /** Files that ask where they are find themselves at their own places. */

@@ -1,10 +1,10 @@
 import { afterEach, describe, expect, test, vi } from 'vitest'
+import { ms } from '../src/base/time.ts'
 import { runScenario } from '../src/index.ts'
-import { ms } from '../src/kernel/time.ts'
 import { loadScenario } from '../src/node.ts'
-import { erase } from '../src/world/programs.ts'
-import { World } from '../src/world/world.ts'
-import { DEAF, leaky, TOYS, toyBlueprint } from './world/toy.ts'
+import { erase } from '../src/world/runtime/programs.ts'
+import { World } from '../src/world/runtime/world.ts'
+import { DEAF, leaky, TOYS, toyBlueprint } from './world/runtime/toy.ts'
 
 afterEach(() => {
   vi.restoreAllMocks()

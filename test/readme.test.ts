@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { packagedScenarios } from '../src/node.ts'
 
 const README = readFileSync(new URL('../README.md', import.meta.url), 'utf8')
-const GUIDE = new URL('../.github/guide/', import.meta.url)
+const GUIDE = new URL('../docs/guide/', import.meta.url)
 const pageOf = (name: string): string => readFileSync(new URL(name, GUIDE), 'utf8')
 const all = [README, ...readdirSync(GUIDE).sort().map(pageOf)].join('\n')
 
@@ -13,7 +13,12 @@ const all = [README, ...readdirSync(GUIDE).sort().map(pageOf)].join('\n')
 const snippets = [...all.matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map((match) => match[1] ?? '')
 
 /** Examples in the docstrings of what the package exports, file by file. */
-const examples = ['index.ts', 'files.ts', 'testing/testing.ts', 'testing/fast-check.ts']
+const examples = [
+  'index.ts',
+  'load-scenario.ts',
+  'frontends/testing/testing.ts',
+  'frontends/testing/fast-check.ts',
+]
   .flatMap((list) => [
     list,
     ...[...sourceOf(list).matchAll(/^export .* from '.\/(.*)'$/gm)].map((m) =>
@@ -37,10 +42,10 @@ const withSource = (snippet: string): string =>
   snippet
     .replaceAll("from 'etcdsim/node'", "from '../src/node.ts'")
     .replaceAll("from 'etcdsim'", "from '../src/index.ts'")
-    .replaceAll("from 'etcdsim/testing'", "from '../src/testing/testing.ts'")
-    .replaceAll("from 'etcdsim/fast-check'", "from '../src/testing/fast-check.ts'")
-    .replaceAll("from '../src/elect'", "from './testing/programs/elect.ts'")
-    .replaceAll("from '../src/tickets'", "from './testing/programs/tickets.ts'")
+    .replaceAll("from 'etcdsim/testing'", "from '../src/frontends/testing/testing.ts'")
+    .replaceAll("from 'etcdsim/fast-check'", "from '../src/frontends/testing/fast-check.ts'")
+    .replaceAll("from '../src/elect'", "from './frontends/frontends/testing/programs/elect.ts'")
+    .replaceAll("from '../src/tickets'", "from './frontends/frontends/testing/programs/tickets.ts'")
 
 const files: URL[] = []
 const usual = fc.readConfigureGlobal()
@@ -58,7 +63,10 @@ test('the README shows at least one snippet', () => {
 })
 
 test.each(['tickets', 'elect'])('the guide shows the program %s as it is tested', (name) => {
-  const program = readFileSync(new URL(`testing/programs/${name}.ts`, import.meta.url), 'utf8')
+  const program = readFileSync(
+    new URL(`frontends/testing/programs/${name}.ts`, import.meta.url),
+    'utf8',
+  )
 
   expect(pageOf('tests.md')).toContain(`\`src/${name}.ts\`:\n\n\`\`\`ts\n${program}\`\`\`\n`)
 })
@@ -79,7 +87,7 @@ describe.each([...shown, ...examples])('$name runs', async ({ name, text }) => {
 })
 
 test('the guide names every story that comes with the package, and no other', () => {
-  const rows = [...pageOf('stories.md').matchAll(/^\| (`[a-z0-9`, -]+`) \|/gm)].flatMap((match) =>
+  const rows = [...pageOf('scenarios.md').matchAll(/^\| (`[a-z0-9`, -]+`) \|/gm)].flatMap((match) =>
     [...(match[1] ?? '').matchAll(/`([a-z0-9-]+)`/g)].map((name) => name[1]),
   )
 

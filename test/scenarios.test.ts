@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
+import { judgeRun, type Run } from '../src/harness/run/run.ts'
 import { loadScenario, packagedScenarios, runScenario, Simulation, walkRun } from '../src/node.ts'
-import { judgeRun, type Run } from '../src/run/run.ts'
 
 /** All of a run that another run can be compared by. */
 function historyOf(run: Run) {

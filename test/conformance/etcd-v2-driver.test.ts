@@ -1,16 +1,16 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { isOfOrder } from './etcd-v2/campaigns.ts'
 import { equivalentOf } from './etcd-v2/commands.ts'
-import { compareAnswers } from './etcd-v2/compare-answers.ts'
+import { compareAnswers } from './etcd-v2/compare-responses.ts'
 import { countReads } from './etcd-v2/counted-reads.ts'
 import { endpointRules, fits } from './etcd-v2/endpoint-rules.ts'
 import { NO_GUESS, nextGuesses } from './etcd-v2/guess.ts'
 import type { Played } from './etcd-v2/played.ts'
-import { shuffleDraws } from './etcd-v2/recorded-chance.ts'
+import { shuffleDraws } from './etcd-v2/recorded-draws.ts'
 import type { Recording } from './etcd-v2/recording.ts'
 import { normalLine } from './etcd-v2/rules.ts'
 import { Gatherer } from './etcd-v2/simulated.ts'
-import { isOfOrder } from './etcd-v2/standing.ts'
 
 const NOTHING: Recording = {
   scenario: 'nothing',

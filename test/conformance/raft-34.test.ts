@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { type RaftRules, raftRules, raftRules34 } from '../../src/raft/rules.ts'
+import { type RaftRules, raftRules, raftRules34 } from '../../src/etcd/raft/rules.ts'
 import { playSchedule, raft34 } from './raft/schedule/kind.ts'
 
 const FOLDER = new URL('../fixtures/raft-3.4/', import.meta.url)

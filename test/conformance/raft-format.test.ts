@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
-import type { ConfChange, ConfState } from '../../src/raft/conf-change.ts'
-import type { Entry } from '../../src/raft/log/entry.ts'
-import { APPEND_THREAD, APPLY_THREAD, message } from '../../src/raft/message.ts'
-import type { Ready } from '../../src/raft/ready.ts'
+import type { ConfChange, ConfState } from '../../src/etcd/raft/conf-change.ts'
+import type { Entry } from '../../src/etcd/raft/log/entry.ts'
+import { APPEND_THREAD, APPLY_THREAD, message } from '../../src/etcd/raft/message.ts'
+import type { Ready } from '../../src/etcd/raft/ready.ts'
 import { bytesOf, quoteBytes } from './raft/format/bytes.ts'
 import {
   describeConfChange,

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { readDirectives } from './raft/datadriven/reader.ts'
-import { WrongUse } from './raft/datadriven/wrong-use.ts'
+import { WrongUse } from './raft/datadriven/usage-error.ts'
 import { answerQuorum } from './raft/quorum/kind.ts'
 
 const answerTo = (line: string) => [...readDirectives(line)].map(answerQuorum)[0]

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { run } from './child.ts'
 import { type ServedWorld, serve, storyHere } from './served-world.ts'
 
-const GUIDE = readFileSync(new URL('../../.github/guide/serve.md', import.meta.url), 'utf8')
+const GUIDE = readFileSync(new URL('../../docs/guide/serve.md', import.meta.url), 'utf8')
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-clients-'))
 
 /** The guide's example in a language, that asks a member of this test. */

@@ -1,9 +1,9 @@
 import { type ClientHttp2Session, connect, constants } from 'node:http2'
 import { connect as dial } from 'node:net'
 import seedrandom from 'seedrandom'
-import { fromWire, type JsonMessage, toWire } from '../../src/client/wire.ts'
-import { framed, Unframer } from '../../src/gateway/grpc/framing.ts'
-import { METHODS, type MethodName } from '../../src/tools.ts'
+import { METHODS, type MethodName } from '../../src/etcd/api/methods.ts'
+import { fromWire, type JsonMessage, toWire } from '../../src/etcd/api/protobuf.ts'
+import { framed, Unframer } from '../../src/frontends/gateway/grpc/framing.ts'
 
 /** How members are troubled. */
 export interface Hostility {

@@ -4,7 +4,7 @@ import type {
   ClientOperation,
   ClientOutcome,
   KnownChange,
-} from '../../src/check/linearizability/client-history.ts'
+} from '../../src/analysis/linearizability/v2-history.ts'
 
 /** Who asks, how often, and what is looked at on the way. */
 export interface Load {

@@ -27,7 +27,7 @@ export async function serve(scenario: string, ...options: string[]): Promise<Ser
   const command = [
     '--import',
     'tsx',
-    'src/cli/main.ts',
+    'src/frontends/cli/main.ts',
     'serve',
     scenario,
     '--json',

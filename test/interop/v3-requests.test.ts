@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Cluster } from '../conformance/v3-keys/cluster.ts'
-import { requestsOf } from '../etcd/v34/api/v3-messages.ts'
+import { requestsOf } from '../etcd/server/api/v3-messages.ts'
 import { RealMember } from './real-member.ts'
 
 /** Ids, sizes and hashes are each member's own. */

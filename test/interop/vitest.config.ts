@@ -5,7 +5,7 @@ export default defineConfig({
   test: {
     root: new URL('../..', import.meta.url).pathname,
     include: ['test/interop/**/*.test.ts'],
-    globalSetup: ['test/own-temporary-folder.ts', 'test/interop/needed-programs.ts'],
+    globalSetup: ['test/support/temporary-folder.ts', 'test/interop/needed-programs.ts'],
     fileParallelism: false,
     testTimeout: 120_000,
     hookTimeout: 120_000,

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { LESSONS } from '../../src/lessons.ts'
+import { LESSONS } from '../../src/harness/scenario/lessons.ts'
 import { openPage, settled, shownRun, startBrowser } from './browser.ts'
 
 let browser: Browser

@@ -1,7 +1,7 @@
 import type { Browser, Locator, Page } from 'playwright-core'
 import sharp from 'sharp'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { firstDivergence } from '../../src/explain/divergence.ts'
+import { firstDivergence } from '../../src/analysis/render/divergence.ts'
 import { loadScenario, runScenario } from '../../src/node.ts'
 import { choose, FOCUSED, openPage, saveBy, settled, shownRun, startBrowser } from './browser.ts'
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { ms } from '../../src/kernel/time.ts'
-import { countedFrom, plan } from './etcd-34-happenings.ts'
+import { ms } from '../../src/base/time.ts'
+import { countedFrom, plan } from './etcd-34-events.ts'
 import { type Answer, clusterOf, MACHINES, type MachineName } from './etcd-34-world.ts'
 
 /** A tenth of the sequences with faults; see `etcd-34.test.ts`. */

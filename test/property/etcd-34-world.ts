@@ -1,13 +1,13 @@
-import { Checker } from '../../src/check/checker.ts'
-import { clientHistory } from '../../src/check/linearizability/client-history.ts'
-import { ms, seconds } from '../../src/kernel/time.ts'
-import type { Headers, Method } from '../../src/network/http.ts'
-import type { Recorded } from '../../src/trace/event.ts'
-import { DEFAULT_NETWORK } from '../../src/world/blueprint.ts'
-import type { Intervention } from '../../src/world/intervention.ts'
-import type { Stamped, WorldSink } from '../../src/world/stamped.ts'
-import { World, type WorldParts } from '../../src/world/world.ts'
-import { toyMachine } from '../world/toy.ts'
+import { Checker } from '../../src/analysis/invariants/checker.ts'
+import { clientHistory } from '../../src/analysis/linearizability/v2-history.ts'
+import { ms, seconds } from '../../src/base/time.ts'
+import type { Headers, Method } from '../../src/sim/network/http.ts'
+import type { Intervention } from '../../src/world/runtime/action.ts'
+import { DEFAULT_NETWORK } from '../../src/world/runtime/config.ts'
+import type { Stamped, WorldSink } from '../../src/world/runtime/trace-record.ts'
+import { World, type WorldParts } from '../../src/world/runtime/world.ts'
+import type { Recorded } from '../../src/world/trace/event.ts'
+import { toyMachine } from '../world/runtime/toy.ts'
 
 /** Bare machines, in the order in which they become members. */
 export const MACHINES = ['m1', 'm2', 'm3'] as const

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { checkLinearizability } from '../../src/check/linearizability/linearizability.ts'
-import { ms } from '../../src/kernel/time.ts'
-import { countedFrom, storm } from './etcd-34-happenings.ts'
+import { checkLinearizability } from '../../src/analysis/linearizability/v2-checker.ts'
+import { ms } from '../../src/base/time.ts'
+import { countedFrom, storm } from './etcd-34-events.ts'
 import { clusterOf, MACHINES, type SmallCluster } from './etcd-34-world.ts'
 
 /**

@@ -1,11 +1,11 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { ms, seconds } from '../../src/kernel/time.ts'
-import { Simulation } from '../../src/run/simulation.ts'
-import { scenario } from '../../src/scenario/build.ts'
-import type { Recorded } from '../../src/trace/event.ts'
-import type { Intervention } from '../../src/world/intervention.ts'
-import { TOKEN, USER_DATA } from '../seed-document.ts'
+import { ms, seconds } from '../../src/base/time.ts'
+import { Simulation } from '../../src/harness/run/simulation.ts'
+import { scenario } from '../../src/harness/scenario/build.ts'
+import type { Intervention } from '../../src/world/runtime/action.ts'
+import type { Recorded } from '../../src/world/trace/event.ts'
+import { TOKEN, USER_DATA } from '../support/seed-document.ts'
 
 // Up to twelve machines with one URL, whatever is done to their power, disks and network.
 

@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import type { Schedule, Trait } from '../raft/schedule.ts'
+import type { Schedule, Trait } from '../etcd/raft/schedule.ts'
 
 const USUAL: Trait[] = ['pre-vote', 'check-quorum', 'async', 'limits', 'one-by-one', 'step-down']
 const ODD: Trait[] = ['lazy', 'slow-beat', '3.4']

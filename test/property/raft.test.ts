@@ -1,10 +1,10 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { heal } from '../raft/healing.ts'
-import { play, type Schedule } from '../raft/schedule.ts'
+import { heal } from '../etcd/raft/healing.ts'
+import { play, type Schedule } from '../etcd/raft/schedule.ts'
 import { quarrels, schedules, slowDisks } from './raft-schedules.ts'
 
-// What is judged: test/raft/ledger.ts, and heal for progress. Source: spec/raft.md, section 20.
+// What is judged: test/etcd/raft/ledger.ts, and heal for progress. Source: spec/raft.md, section 20.
 function keepsEveryLaw(schedule: Schedule): void {
   const cluster = play(schedule)
   heal(cluster)

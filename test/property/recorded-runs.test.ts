@@ -8,8 +8,8 @@ import {
   scenario,
   seconds,
 } from '../../src/index.ts'
-import { threeMachines } from '../run/small-scenario.ts'
-import { readAgain } from '../scenario/written.ts'
+import { threeMachines } from '../harness/run/small-scenario.ts'
+import { readAgain } from '../harness/scenario/written.ts'
 
 const machine = fc.constantFrom('m1', 'm2', 'm3')
 const host = fc.constantFrom('m1', 'm2', 'm3', 'discovery')

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { STEP_WORDS } from '../../src/harness/scenario/steps/registry.ts'
 import { type Scenario, type ScenarioInput, SimError, scenario } from '../../src/index.ts'
-import { STEP_WORDS } from '../../src/scenario/steps/all.ts'
-import { meaningOf, readAgain } from '../scenario/written.ts'
+import { meaningOf, readAgain } from '../harness/scenario/written.ts'
 
 type StepInput = NonNullable<ScenarioInput['steps']>[number]
 type Doing = Exclude<StepInput['do'], 'heal'>

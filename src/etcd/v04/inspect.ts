@@ -1,7 +1,7 @@
-import { type MemberRole, type MemberView, NO_MEMBER } from '../../host/member-view.ts'
-import { isHidden } from '../../store/path.ts'
-import { childrenOf, countFiles, lookUp } from '../../store/read.ts'
-import { digestStore, storeIndex } from '../../store/store.ts'
+import { type MemberRole, type MemberView, NO_MEMBER } from '../../sim/host/member-view.ts'
+import { isHidden } from '../v2store/path.ts'
+import { childrenOf, countFiles, lookUp } from '../v2store/read.ts'
+import { digestStore, storeIndex } from '../v2store/store.ts'
 import { listMembers } from './registry.ts'
 import type { Etcd04, Server } from './state.ts'
 

@@ -1,6 +1,6 @@
-import type { System } from '../../host/system.ts'
-import { formatStampMs } from '../../kernel/date.ts'
-import type { Micros } from '../../kernel/time.ts'
+import { formatStampMs } from '../../base/date.ts'
+import type { Micros } from '../../base/time.ts'
+import type { System } from '../../sim/host/system.ts'
 
 /** Priorities that etcd 0.4.9 prints without `-v`. */
 export type Priority = 'INFO' | 'WARNING' | 'CRITICAL'

@@ -1,6 +1,6 @@
-import { encodeForm, targetOf } from '../../discovery/target.ts'
-import type { Endpoint } from '../../network/http.ts'
-import { formValue, parseForm } from '../form.ts'
+import type { Endpoint } from '../../sim/network/http.ts'
+import { encodeForm, targetOf } from '../../sim/network/request-url.ts'
+import { formValue, parseForm } from '../shared/form.ts'
 
 /** Directory of the members in the key space. Source: etcd v0.4.9, server/registry.go. */
 export const MACHINES_KEY = '/_etcd/machines'

@@ -1,5 +1,5 @@
-import { baseName } from '../../store/path.ts'
-import { childrenOf, lookUp } from '../../store/read.ts'
+import { baseName } from '../v2store/path.ts'
+import { childrenOf, lookUp } from '../v2store/read.ts'
 import {
   type ClusterConfig,
   DEFAULT_CLUSTER_CONFIG,

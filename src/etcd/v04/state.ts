@@ -1,19 +1,25 @@
-import type { DiscoveryClient } from '../../discovery/v04-client.ts'
-import type { AppendReply, AppendRequest } from '../../goraft/message.ts'
-import type { GoRaft } from '../../goraft/raft.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { Endpoint, ExchangeId, HttpRequest, PeerCall, Timeouts } from '../../network/http.ts'
-import type { InFlight } from '../../network/in-flight.ts'
-import type { Store } from '../../store/store.ts'
-import type { Latency } from '../latency.ts'
+import type { Micros } from '../../base/time.ts'
+import type {
+  Endpoint,
+  ExchangeId,
+  HttpRequest,
+  PeerCall,
+  Timeouts,
+} from '../../sim/network/http.ts'
+import type { InFlight } from '../../sim/network/in-flight.ts'
+import type { DiscoveryClient } from '../discovery/v04-client.ts'
+import type { AppendReply, AppendRequest } from '../goraft/message.ts'
+import type { GoRaft } from '../goraft/raft.ts'
+import type { Latency } from '../shared/follower-stats.ts'
+import type { Store } from '../v2store/store.ts'
 import type { ClusterConfig } from './apply/cluster-config.ts'
 import type { BootFacts, BootKind } from './boot/boot-decision.ts'
 import type { JoinAttempt } from './boot/join-state.ts'
 import type { Standby } from './boot/standby-state.ts'
+import type { Etcd04Rules } from './bug-hooks.ts'
 import type { Member } from './member.ts'
 import type { Config } from './options/config.ts'
 import type { DataFiles } from './raft/data-files.ts'
-import type { Etcd04Rules } from './rules.ts'
 
 /** One process of etcd 0.4. */
 export interface Etcd04 {

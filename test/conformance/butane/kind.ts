@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
-import { runButane } from '../../../src/ignition/butane.ts'
-import { parseEnvironmentFile } from '../../../src/systemd/environment-file.ts'
-import { loadUnit } from '../../../src/systemd/unit.ts'
-import { expandWord, splitWords } from '../../../src/systemd/words.ts'
+import { runButane } from '../../../src/machine/ignition/butane.ts'
+import { parseEnvironmentFile } from '../../../src/machine/systemd/environment-file.ts'
+import { loadUnit } from '../../../src/machine/systemd/unit.ts'
+import { expandWord, splitWords } from '../../../src/machine/systemd/words.ts'
 import type { ConformanceKind } from '../kind.ts'
 import type { Case, DocumentVector, TableVector, Vector, VerifyCase } from './vector.ts'
 

@@ -1,4 +1,4 @@
-import { textOfBytes } from '../../../src/text/utf8.ts'
+import { textOfBytes } from '../../../src/base/text/utf8.ts'
 
 /** One recorded document. The README beside the vectors tells what the fields mean. */
 export interface Vector {

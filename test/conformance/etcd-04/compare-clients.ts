@@ -4,7 +4,7 @@ import {
   compareHeaders,
   OWN_ANSWER,
   type RecordedHeaders,
-} from './compare-answers.ts'
+} from './compare-responses.ts'
 import type { Played } from './played.ts'
 import { discoveryRules, sinceLeader, startUpOf } from './recorded-facts.ts'
 import type { Recording, RequestOperation, SeriesOperation } from './recording.ts'

@@ -1,4 +1,4 @@
-import { type AnswerRules, compareBody, compareHeaders, OWN_ANSWER } from './compare-answers.ts'
+import { type AnswerRules, compareBody, compareHeaders, OWN_ANSWER } from './compare-responses.ts'
 import type { Played } from './played.ts'
 import { discoveryRules, joinTimes, phaseChanges, sinceLeader } from './recorded-facts.ts'
 import type { Recording, WireExchange } from './recording.ts'

@@ -1,6 +1,6 @@
 import { compareClients } from './compare-clients.ts'
-import { compareExits, compareFailures } from './compare-ends.ts'
 import { compareDiscovery, compareJoins, type ExcusedBoots } from './compare-exchanges.ts'
+import { compareExits, compareFailures } from './compare-exits.ts'
 import { compareJournal } from './compare-journal.ts'
 import { compareTraffic } from './compare-traffic.ts'
 import type { Played } from './played.ts'

@@ -1,4 +1,4 @@
-import { BUCKET_SLOTS, type Directory } from '../../../src/store/node.ts'
+import { BUCKET_SLOTS, type Directory } from '../../../src/etcd/v2store/node.ts'
 import type { Recording } from './recording.ts'
 
 /**

@@ -1,4 +1,4 @@
-import type { AnswerRules } from './compare-answers.ts'
+import type { AnswerRules } from './compare-responses.ts'
 import type { Recording, RequestOperation, WireExchange } from './recording.ts'
 import { CLIENT_START_UP_MS, LATE_CLIENT_MS } from './rules.ts'
 import type { SimExchange } from './simulated.ts'

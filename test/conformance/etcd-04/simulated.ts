@@ -1,6 +1,6 @@
-import type { Headers } from '../../../src/network/http.ts'
-import type { TraceEvent } from '../../../src/trace/event.ts'
-import type { Stamped, WorldSink } from '../../../src/world/stamped.ts'
+import type { Headers } from '../../../src/sim/network/http.ts'
+import type { Stamped, WorldSink } from '../../../src/world/runtime/trace-record.ts'
+import type { TraceEvent } from '../../../src/world/trace/event.ts'
 
 /** One exchange of a simulated run. */
 export interface SimExchange {

@@ -1,6 +1,6 @@
-import type { AppendRequest } from '../../../src/goraft/message.ts'
-import type { ProgramInput } from '../../../src/host/program.ts'
-import type { Body, Endpoint, HttpRequest } from '../../../src/network/http.ts'
+import type { AppendRequest } from '../../../src/etcd/goraft/message.ts'
+import type { ProgramInput } from '../../../src/sim/host/program.ts'
+import type { Body, Endpoint, HttpRequest } from '../../../src/sim/network/http.ts'
 
 /** An entry of the log on its way to another member. */
 export interface SentEntry {

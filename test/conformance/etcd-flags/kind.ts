@@ -1,5 +1,5 @@
-import { type ConfigReading, readConfig } from '../../../src/etcd/v34/options/config.ts'
-import type { OutputLine } from '../../../src/etcd/v34/options/output-line.ts'
+import { type ConfigReading, readConfig } from '../../../src/etcd/server/options/config.ts'
+import type { OutputLine } from '../../../src/etcd/server/options/output-line.ts'
 import type { PromptKind } from '../kind.ts'
 import { compareRun } from './compare-run.ts'
 import { runEtcd34 } from './run-etcd34.ts'

@@ -1,11 +1,11 @@
-import { createEtcd34 } from '../../../src/etcd/v34/program.ts'
-import { seconds } from '../../../src/kernel/time.ts'
-import type { TraceEvent } from '../../../src/trace/event.ts'
-import { type Blueprint, DEFAULT_NETWORK } from '../../../src/world/blueprint.ts'
-import { erase } from '../../../src/world/programs.ts'
-import { REAL_RULES } from '../../../src/world/rules.ts'
-import type { Stamped, WorldSink } from '../../../src/world/stamped.ts'
-import { World } from '../../../src/world/world.ts'
+import { seconds } from '../../../src/base/time.ts'
+import { createEtcd34 } from '../../../src/etcd/server/program.ts'
+import { REAL_RULES } from '../../../src/world/runtime/bug-hooks.ts'
+import { type Blueprint, DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
+import { erase } from '../../../src/world/runtime/programs.ts'
+import type { Stamped, WorldSink } from '../../../src/world/runtime/trace-record.ts'
+import { World } from '../../../src/world/runtime/world.ts'
+import type { TraceEvent } from '../../../src/world/trace/event.ts'
 import type { Run } from './compare-run.ts'
 import {
   MACHINE,
@@ -14,7 +14,7 @@ import {
   REGISTRY_PROGRAM,
   STARTS_AT,
   stepsOf,
-} from './surroundings.ts'
+} from './environment.ts'
 import type { Vector } from './vector.ts'
 
 /** How long the recorded processes were left running. */

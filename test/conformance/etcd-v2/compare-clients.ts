@@ -5,9 +5,9 @@ import {
   recordedHeaders,
   sameJson,
   textOf,
-} from './compare-answers.ts'
+} from './compare-responses.ts'
+import { exchangeAt } from './external-request.ts'
 import { finalId, probeId } from './observations.ts'
-import { exchangeAt } from './outside-request.ts'
 import type { Played } from './played.ts'
 import { busyMs, raftIndexToleranceAt } from './recorded-facts.ts'
 import type { EtcdctlOperation, Recording } from './recording.ts'

@@ -1,5 +1,5 @@
-import { headerOf } from '../../../src/network/http.ts'
-import { compareAnswers, recordedHeaders, textOf } from './compare-answers.ts'
+import { headerOf } from '../../../src/sim/network/http.ts'
+import { compareAnswers, recordedHeaders, textOf } from './compare-responses.ts'
 import type { Played } from './played.ts'
 import { raftIndexToleranceAt } from './recorded-facts.ts'
 import { type ExchangeRecord, isExchange, type Recording } from './recording.ts'

@@ -1,4 +1,5 @@
-import { isOfExpulsion } from './expulsion.ts'
+import { isOfOrder } from './campaigns.ts'
+import { isOfExpulsion } from './member-removal.ts'
 import type { Played } from './played.ts'
 import { busyMs } from './recorded-facts.ts'
 import type { LogRecord, Recording } from './recording.ts'
@@ -18,7 +19,6 @@ import {
   tellsOfTurn,
 } from './rules.ts'
 import type { SimLine } from './simulated.ts'
-import { isOfOrder } from './standing.ts'
 
 /** A line as it is compared. */
 interface Line {

@@ -1,4 +1,4 @@
-import type { Server } from '../../../src/etcd/v34/state.ts'
+import type { Server } from '../../../src/etcd/server/state.ts'
 import type { Recording } from './recording.ts'
 import { worldTime } from './rules.ts'
 

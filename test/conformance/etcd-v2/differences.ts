@@ -1,6 +1,6 @@
 import { compareClients, compareFinalState, compareProbes } from './compare-clients.ts'
-import { compareExits } from './compare-ends.ts'
 import { compareExchanges } from './compare-exchanges.ts'
+import { compareExits } from './compare-exits.ts'
 import { compareLines } from './compare-lines.ts'
 import type { Played } from './played.ts'
 import type { Recording } from './recording.ts'

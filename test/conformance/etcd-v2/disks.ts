@@ -1,4 +1,4 @@
-import type { Disk } from '../../../src/host/disk.ts'
+import type { Disk } from '../../../src/sim/host/disk.ts'
 import type { EnvironmentEntry, Recording } from './recording.ts'
 import { flagIn, startsOf } from './topology.ts'
 

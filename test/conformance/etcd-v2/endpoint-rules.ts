@@ -1,5 +1,5 @@
-import { type Micros, ms } from '../../../src/kernel/time.ts'
-import type { HttpRequest } from '../../../src/network/http.ts'
+import { type Micros, ms } from '../../../src/base/time.ts'
+import type { HttpRequest } from '../../../src/sim/network/http.ts'
 import type { EnvironmentEntry, Recording, RequestMatch } from './recording.ts'
 
 /** What the endpoint does with a request instead of passing it on at once. */

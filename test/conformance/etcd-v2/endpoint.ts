@@ -1,8 +1,8 @@
-import type { Program, ProgramInput } from '../../../src/host/program.ts'
-import type { System } from '../../../src/host/system.ts'
-import { type Micros, NEVER } from '../../../src/kernel/time.ts'
-import type { ExchangeId, HttpRequest } from '../../../src/network/http.ts'
-import { unreachable } from '../../../src/unreachable.ts'
+import { type Micros, NEVER } from '../../../src/base/time.ts'
+import { unreachable } from '../../../src/base/unreachable.ts'
+import type { Program, ProgramInput } from '../../../src/sim/host/program.ts'
+import type { System } from '../../../src/sim/host/system.ts'
+import type { ExchangeId, HttpRequest } from '../../../src/sim/network/http.ts'
 import type { Arrival } from './endpoint-arrivals.ts'
 import { type EndpointRule, fits } from './endpoint-rules.ts'
 

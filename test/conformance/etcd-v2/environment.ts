@@ -1,5 +1,5 @@
-import type { PlannedStep } from '../../../src/world/blueprint.ts'
-import type { Intervention } from '../../../src/world/intervention.ts'
+import type { Intervention } from '../../../src/world/runtime/action.ts'
+import type { PlannedStep } from '../../../src/world/runtime/config.ts'
 import { filterName, type Guess } from './guess.ts'
 import type { EnvironmentEntry, Recording } from './recording.ts'
 import { worldTime } from './rules.ts'

@@ -2,7 +2,7 @@ import { type Astray, whereAstray } from './compare-lines.ts'
 import { countReads } from './counted-reads.ts'
 import { bootName, drawName, type Guess, NO_GUESS, nextGuesses } from './guess.ts'
 import { type Played, playRecording } from './played.ts'
-import type { MadeDraw } from './recorded-chance.ts'
+import type { MadeDraw } from './recorded-draws.ts'
 import type { Recording, TimeoutDraw } from './recording.ts'
 import { MOST_UNTIMELY_MS, TURN_TOLERANCE_MS } from './rules.ts'
 

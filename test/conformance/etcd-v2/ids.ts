@@ -1,4 +1,4 @@
-import { addedMemberId, clusterId, foundingMemberId } from '../../../src/etcd/v34/identity.ts'
+import { addedMemberId, clusterId, foundingMemberId } from '../../../src/etcd/server/ids.ts'
 
 /** Ids as the real server computes them; the schema stands in the file itself. */
 export interface IdVectors {

@@ -1,6 +1,6 @@
-import { flushLog } from '../../../src/etcd/v34/raft/persistence.ts'
-import type { Server } from '../../../src/etcd/v34/state.ts'
-import type { System } from '../../../src/host/system.ts'
+import { flushLog } from '../../../src/etcd/server/raft/storage.ts'
+import type { Server } from '../../../src/etcd/server/state.ts'
+import type { System } from '../../../src/sim/host/system.ts'
 import type { Recording } from './recording.ts'
 import { startsOf } from './topology.ts'
 

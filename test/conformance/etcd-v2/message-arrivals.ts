@@ -1,4 +1,4 @@
-import type { Message } from '../../../src/raft/message.ts'
+import type { Message } from '../../../src/etcd/raft/message.ts'
 import { busyMs } from './recorded-facts.ts'
 import type { LogRecord, Recording } from './recording.ts'
 

@@ -1,6 +1,6 @@
-import type { PlannedStep } from '../../../src/world/blueprint.ts'
+import type { PlannedStep } from '../../../src/world/runtime/config.ts'
+import { requestStep } from './external-request.ts'
 import type { Guess } from './guess.ts'
-import { requestStep } from './outside-request.ts'
 import type { Observation, Recording } from './recording.ts'
 import { FINAL_READS_MS, POLL_LEAD_MS } from './rules.ts'
 import { registryNodes } from './topology.ts'

@@ -1,13 +1,16 @@
-import { present } from '../../../src/assert.ts'
-import { refuseAddition, refuseRemoval } from '../../../src/etcd/v34/api/members-strict.ts'
-import { logRequest } from '../../../src/etcd/v34/apply/keys.ts'
-import { addedMemberId } from '../../../src/etcd/v34/identity.ts'
-import type { Member } from '../../../src/etcd/v34/member.ts'
-import { readUrls } from '../../../src/etcd/v34/options/urls.ts'
-import { proposeMemberChange, proposeRequest } from '../../../src/etcd/v34/raft/propose.ts'
-import type { Etcd34, Server } from '../../../src/etcd/v34/state.ts'
-import type { ProgramInput } from '../../../src/host/program.ts'
-import type { System } from '../../../src/host/system.ts'
+import { present } from '../../../src/base/assert.ts'
+import {
+  refuseAddition,
+  refuseRemoval,
+} from '../../../src/etcd/server/api/strict-reconfig-check.ts'
+import { logRequest } from '../../../src/etcd/server/apply/v2.ts'
+import { addedMemberId } from '../../../src/etcd/server/ids.ts'
+import type { Member } from '../../../src/etcd/server/member.ts'
+import { readUrls } from '../../../src/etcd/server/options/urls.ts'
+import { proposeMemberChange, proposeRequest } from '../../../src/etcd/server/raft/propose.ts'
+import type { Etcd34, Server } from '../../../src/etcd/server/state.ts'
+import type { ProgramInput } from '../../../src/sim/host/program.ts'
+import type { System } from '../../../src/sim/host/system.ts'
 
 /** Changes the members without what the second version's API says about it; its requests otherwise. */
 export const MEMBERS_PATH = '/driver/members'

@@ -1,4 +1,4 @@
-import { type Micros, ms, seconds } from '../../../src/kernel/time.ts'
+import { type Micros, ms, seconds } from '../../../src/base/time.ts'
 
 /**
  * How a recorded run becomes comparable with a simulated one. Each rule has its reason; none names a

@@ -1,4 +1,4 @@
-import type { MachineBlueprint } from '../../../src/world/blueprint.ts'
+import type { MachineBlueprint } from '../../../src/world/runtime/config.ts'
 import type { Recording, StartOperation } from './recording.ts'
 
 /** Host of the endpoint that the recorded machines knew. */

@@ -1,5 +1,5 @@
-import type { ConfOperation } from '../../../src/raft/conf-change.ts'
-import { Refused } from './refused.ts'
+import type { ConfOperation } from '../../../src/etcd/raft/conf-change.ts'
+import { Refused } from './rejected.ts'
 
 const KINDS: ReadonlyMap<string, ConfOperation['kind']> = new Map([
   ['v', 'add-node'],

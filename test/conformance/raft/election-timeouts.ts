@@ -1,4 +1,4 @@
-import { fold32, hashText } from '../../../src/hash.ts'
+import { fold32, hashText } from '../../../src/base/hash.ts'
 
 /** Draws a randomised election timeout in ticks, from `electionTicks` to twice that less one. */
 export type DrawElectionTimeout = (electionTicks: number) => number

@@ -1,4 +1,4 @@
-import type { Head } from '../../../src/network/http.ts'
+import type { Head } from '../../../src/sim/network/http.ts'
 
 /** What stands for the numbers and names of one run. */
 export interface Names {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { AskedMember, Heard, MemberNeeds } from './asked-member.ts'
 import { comparable, fill, type Names, nameUrls, normalHeaders, normalJson } from './normal-form.ts'
 import type { Expected, Request, Sequence, Step } from './sequence.ts'
+import type { AskedMember, Heard, MemberNeeds } from './target-member.ts'
 
 /** A sequence under way. */
 interface Run {

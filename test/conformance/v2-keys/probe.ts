@@ -1,9 +1,9 @@
-import type { StartOptions } from '../../../src/host/process.ts'
-import type { Program } from '../../../src/host/program.ts'
-import { NEVER } from '../../../src/kernel/time.ts'
-import type { Head, HttpRequest } from '../../../src/network/http.ts'
-import type { WorldSink } from '../../../src/world/stamped.ts'
-import type { Heard } from './asked-member.ts'
+import { NEVER } from '../../../src/base/time.ts'
+import type { StartOptions } from '../../../src/sim/host/process.ts'
+import type { Program } from '../../../src/sim/host/program.ts'
+import type { Head, HttpRequest } from '../../../src/sim/network/http.ts'
+import type { WorldSink } from '../../../src/world/runtime/trace-record.ts'
+import type { Heard } from './target-member.ts'
 
 /** One request and what was heard of its answer so far. */
 export interface Call extends Heard {

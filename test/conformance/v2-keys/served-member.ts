@@ -1,9 +1,9 @@
 import { loadScenario } from '../../../src/node.ts'
 import type { ServedWorld } from '../../interop/served-world.ts'
 import { WireCall } from '../../interop/wire-call.ts'
-import type { AskedMember, MemberNeeds } from './asked-member.ts'
 import { bytesOf, headersOf } from './member.ts'
 import type { Request } from './sequence.ts'
+import type { AskedMember, MemberNeeds } from './target-member.ts'
 
 /** How long bytes that are on their way over the loopback may take. */
 const PATIENCE_MS = 2000

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { threeMembers } from '../../../src/gateway/three-members.ts'
+import { threeMembers } from '../../../src/frontends/gateway/default-scenario.ts'
 import { type Scenario, writeScenario } from '../../../src/index.ts'
 import { type ServedWorld, serve } from '../../interop/served-world.ts'
 

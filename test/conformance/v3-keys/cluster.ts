@@ -1,7 +1,7 @@
-import { seconds } from '../../../src/kernel/time.ts'
-import { type Headers, methodOf } from '../../../src/network/http.ts'
-import { Simulation } from '../../../src/run/simulation.ts'
-import { scenario } from '../../../src/scenario/build.ts'
+import { seconds } from '../../../src/base/time.ts'
+import { Simulation } from '../../../src/harness/run/simulation.ts'
+import { scenario } from '../../../src/harness/scenario/build.ts'
+import { type Headers, methodOf } from '../../../src/sim/network/http.ts'
 
 /** What was heard of one call. */
 export interface Heard {

@@ -1,5 +1,5 @@
-import { seconds } from '../../../src/kernel/time.ts'
-import type { Headers } from '../../../src/network/http.ts'
+import { seconds } from '../../../src/base/time.ts'
+import type { Headers } from '../../../src/sim/network/http.ts'
 import { Cluster, type Heard, type Member } from './cluster.ts'
 import { fill, type How, isSame, type MemberNames, type Names, normalize } from './normal-form.ts'
 import type { Expected, Json, Request, Sequence, Step } from './sequence.ts'

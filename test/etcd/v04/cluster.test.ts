@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { REAL_DISCOVERY_RULES } from '../../../src/discovery/rules.ts'
-import { ms, seconds } from '../../../src/kernel/time.ts'
-import type { BugSwitch } from '../../../src/world/rules.ts'
+import { ms, seconds } from '../../../src/base/time.ts'
+import { REAL_DISCOVERY_RULES } from '../../../src/etcd/discovery/bug-hooks.ts'
+import type { BugSwitch } from '../../../src/world/runtime/bug-hooks.ts'
 import { Lab, Notes, nameOf } from './lab.ts'
 
 test('the first machine founds, the second joins, and both say what etcd 0.4.9 says', () => {

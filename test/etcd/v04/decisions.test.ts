@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { parseForm } from '../../../src/etcd/form.ts'
+import { goDuration } from '../../../src/base/go/duration.ts'
+import { parseForm } from '../../../src/etcd/shared/form.ts'
 import { readDeletion, readPost, readPut } from '../../../src/etcd/v04/api/keys-write.ts'
 import {
   type BootFacts,
@@ -20,8 +21,7 @@ import {
   decideVersion,
 } from '../../../src/etcd/v04/boot/join-decision.ts'
 import { dateLine } from '../../../src/etcd/v04/log.ts'
-import { nextTick } from '../../../src/etcd/v04/raft/peer-calls.ts'
-import { goDuration } from '../../../src/go/duration.ts'
+import { nextTick } from '../../../src/etcd/v04/raft/transporter.ts'
 
 const FIRST: BootFacts = {
   boot: 'first',

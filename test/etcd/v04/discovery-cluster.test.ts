@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { ms, seconds } from '../../../src/kernel/time.ts'
+import { ms, seconds } from '../../../src/base/time.ts'
 import { Lab } from './lab.ts'
 
 // The discovery service's own cluster of three: spec/etcd-0.4.md, sections 3 and 11 (20).

@@ -1,14 +1,18 @@
+import { ms, seconds } from '../../../src/base/time.ts'
 import { inspectEtcd04 } from '../../../src/etcd/v04/inspect.ts'
-import type { JournalLine } from '../../../src/host/event.ts'
-import type { MemberView } from '../../../src/host/member-view.ts'
-import { ms, seconds } from '../../../src/kernel/time.ts'
-import type { Method } from '../../../src/network/http.ts'
-import type { TraceEvent } from '../../../src/trace/event.ts'
-import { type Blueprint, DEFAULT_NETWORK, type PlannedStep } from '../../../src/world/blueprint.ts'
-import type { Intervention } from '../../../src/world/intervention.ts'
-import type { BugSwitch } from '../../../src/world/rules.ts'
-import type { Stamped, WorldSink } from '../../../src/world/stamped.ts'
-import { World } from '../../../src/world/world.ts'
+import type { JournalLine } from '../../../src/sim/host/event.ts'
+import type { MemberView } from '../../../src/sim/host/member-view.ts'
+import type { Method } from '../../../src/sim/network/http.ts'
+import type { Intervention } from '../../../src/world/runtime/action.ts'
+import type { BugSwitch } from '../../../src/world/runtime/bug-hooks.ts'
+import {
+  type Blueprint,
+  DEFAULT_NETWORK,
+  type PlannedStep,
+} from '../../../src/world/runtime/config.ts'
+import type { Stamped, WorldSink } from '../../../src/world/runtime/trace-record.ts'
+import { World } from '../../../src/world/runtime/world.ts'
+import type { TraceEvent } from '../../../src/world/trace/event.ts'
 
 const TOKEN = '506f6c1bc729377252232a0121247119'
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { seconds } from '../../../src/kernel/time.ts'
-import type { Method } from '../../../src/network/http.ts'
+import { seconds } from '../../../src/base/time.ts'
+import type { Method } from '../../../src/sim/network/http.ts'
 import { Lab } from './lab.ts'
 
 // Requests that hardly anybody makes, answered as etcd 0.4.9 itself answered them.

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { seconds } from '../../../src/kernel/time.ts'
+import { seconds } from '../../../src/base/time.ts'
 import { Lab } from './lab.ts'
 
 // spec/etcd-0.4.md, section 10: "loser of a race, winner not yet listening"; section 13, S19.

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { seconds } from '../../../src/kernel/time.ts'
+import { seconds } from '../../../src/base/time.ts'
 import { Lab, nameOf } from './lab.ts'
 
 /** Settings of a second etcd beside the first one of machine 1. */

@@ -1,6 +1,6 @@
-import { readFirstObject } from '../../../go/json-syntax.ts'
-import type { System } from '../../../host/system.ts'
-import type { ExchangeId, HttpRequest } from '../../../network/http.ts'
+import { readFirstObject } from '../../../base/go/json-syntax.ts'
+import type { System } from '../../../sim/host/system.ts'
+import type { ExchangeId, HttpRequest } from '../../../sim/network/http.ts'
 import { changedBy, renderClusterConfig } from '../apply/cluster-config.ts'
 import {
   type ConfigCommand,
@@ -12,9 +12,9 @@ import type { Member } from '../member.ts'
 import { propose } from '../raft/raft-driver.ts'
 import { clusterConfigOf, findMember, isRegistered, listMembers } from '../registry.ts'
 import type { Server, Waiting } from '../state.ts'
-import { noLeader } from './answer-waiting.ts'
-import { type Answer, internalError, json, redirect, sendAnswer } from './answers.ts'
 import { textOf } from './keys-api.ts'
+import { noLeader } from './pending-requests.ts'
+import { type Answer, internalError, json, redirect, sendAnswer } from './responses.ts'
 
 const MACHINES = '/v2/admin/machines'
 const MACHINE = /^(?:\/v2\/admin\/machines|\/remove)\/([^/]+)$/

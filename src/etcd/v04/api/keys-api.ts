@@ -1,17 +1,23 @@
-import type { System } from '../../../host/system.ts'
-import { type Body, type ExchangeId, type HttpRequest, headerOf } from '../../../network/http.ts'
-import { type StoreErrorCode, storeError } from '../../../store/error.ts'
-import { getKey } from '../../../store/read.ts'
-import { renderEvent } from '../../../store/render.ts'
-import { storeIndex } from '../../../store/store.ts'
-import { type FormValues, formValue, parseForm } from '../../form.ts'
-import { beginWatch } from '../../watching.ts'
+import type { System } from '../../../sim/host/system.ts'
+import {
+  type Body,
+  type ExchangeId,
+  type HttpRequest,
+  headerOf,
+} from '../../../sim/network/http.ts'
+import { type FormValues, formValue, parseForm } from '../../shared/form.ts'
+import { beginWatch } from '../../shared/v2-watch.ts'
+import { type StoreErrorCode, storeError } from '../../v2store/error.ts'
+import { getKey } from '../../v2store/read.ts'
+import { renderEvent } from '../../v2store/render.ts'
+import { storeIndex } from '../../v2store/store.ts'
 import { command, type EtcdCommand, type GetCommand } from '../apply/command.ts'
-import { KEYS } from '../apply/store-telling.ts'
+import { KEYS } from '../apply/store-events.ts'
 import { propose } from '../raft/raft-driver.ts'
 import { findMember } from '../registry.ts'
 import type { Server } from '../state.ts'
-import { noLeader } from './answer-waiting.ts'
+import { readDeletion, readPost, readPut, type WriteReading } from './keys-write.ts'
+import { noLeader } from './pending-requests.ts'
 import {
   clientError,
   empty,
@@ -20,8 +26,7 @@ import {
   redirect,
   redirectRead,
   sendAnswer,
-} from './answers.ts'
-import { readDeletion, readPost, readPut, type WriteReading } from './keys-write.ts'
+} from './responses.ts'
 
 /** A request to the key space, taken apart. */
 export interface KeysRequest {

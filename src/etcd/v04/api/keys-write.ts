@@ -1,5 +1,5 @@
-import type { StoreErrorCode } from '../../../store/error.ts'
-import { type FormValues, formValue } from '../../form.ts'
+import { type FormValues, formValue } from '../../shared/form.ts'
+import type { StoreErrorCode } from '../../v2store/error.ts'
 import {
   type CompareAndDeleteCommand,
   type CreateCommand,

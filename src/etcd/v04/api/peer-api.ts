@@ -1,11 +1,11 @@
+import type { System } from '../../../sim/host/system.ts'
+import type { ExchangeId, HttpRequest } from '../../../sim/network/http.ts'
 import type {
   AppendRequest,
   SnapshotRecoveryRequest,
   SnapshotRequest,
   VoteRequest,
-} from '../../../goraft/message.ts'
-import type { System } from '../../../host/system.ts'
-import type { ExchangeId, HttpRequest } from '../../../network/http.ts'
+} from '../../goraft/message.ts'
 import { PEER_VERSION, readJoinRequest } from '../boot/join-codec.ts'
 import { say } from '../log.ts'
 import { feed, propose } from '../raft/raft-driver.ts'
@@ -13,10 +13,10 @@ import { catchUpHeartbeats } from '../raft/tickers.ts'
 import { findMember } from '../registry.ts'
 import type { Server } from '../state.ts'
 import { handleAdmin } from './admin-api.ts'
-import { noLeader } from './answer-waiting.ts'
-import { empty, NOT_FOUND, redirect, sendAnswer, text } from './answers.ts'
 import { splitPath } from './client-api.ts'
 import { textOf } from './keys-api.ts'
+import { noLeader } from './pending-requests.ts'
+import { empty, NOT_FOUND, redirect, sendAnswer, text } from './responses.ts'
 import { noteReceived } from './statistics.ts'
 
 /**

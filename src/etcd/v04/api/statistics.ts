@@ -1,7 +1,7 @@
-import { goDuration } from '../../../go/duration.ts'
-import type { System } from '../../../host/system.ts'
-import { formatRfc3339 } from '../../../kernel/date.ts'
-import { renderLatency } from '../../latency.ts'
+import { formatRfc3339 } from '../../../base/date.ts'
+import { goDuration } from '../../../base/go/duration.ts'
+import type { System } from '../../../sim/host/system.ts'
+import { renderLatency } from '../../shared/follower-stats.ts'
 import type { Server } from '../state.ts'
 
 /**

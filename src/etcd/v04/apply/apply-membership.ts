@@ -1,10 +1,10 @@
-import { addPeer, removePeer } from '../../../goraft/membership.ts'
-import type { System } from '../../../host/system.ts'
-import { storeError } from '../../../store/error.ts'
-import type { StoreResult } from '../../../store/event.ts'
-import { removeKey } from '../../../store/remove.ts'
-import { createKey, updateKey } from '../../../store/write.ts'
-import { tellChange } from '../../store-telling.ts'
+import type { System } from '../../../sim/host/system.ts'
+import { addPeer, removePeer } from '../../goraft/membership.ts'
+import { tellChange } from '../../shared/store-events.ts'
+import { storeError } from '../../v2store/error.ts'
+import type { StoreResult } from '../../v2store/event.ts'
+import { removeKey } from '../../v2store/remove.ts'
+import { createKey, updateKey } from '../../v2store/write.ts'
 import { say } from '../log.ts'
 import { memberKey, memberValue } from '../member.ts'
 import { persistConf } from '../raft/persistence.ts'
@@ -20,7 +20,7 @@ import {
 import type { Server } from '../state.ts'
 import type { JoinCommand, RemoveCommand } from './command.ts'
 import { DONE, type Outcome } from './outcome.ts'
-import { KEYS } from './store-telling.ts'
+import { KEYS } from './store-events.ts'
 
 /**
  * Applies a join on every member, the joiner included once the log reaches it.

@@ -1,5 +1,5 @@
-import { type Fields, parseFields } from '../../../json-fields.ts'
-import { rememberLast } from '../../../remember-last.ts'
+import { type Fields, parseFields } from '../../../base/json.ts'
+import { rememberLast } from '../../../base/memoize.ts'
 
 /** Settings of a whole cluster, kept under `/_etcd/config`. */
 export interface ClusterConfig {

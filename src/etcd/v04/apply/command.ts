@@ -1,5 +1,5 @@
-import type { Command } from '../../../goraft/message.ts'
-import { fold32, foldNumber, hashText } from '../../../hash.ts'
+import { fold32, foldNumber, hashText } from '../../../base/hash.ts'
+import type { Command } from '../../goraft/message.ts'
 import { type ClusterConfig, renderClusterConfig } from './cluster-config.ts'
 
 /** Everything that etcd 0.4 itself puts into the log. Immutable, shared by all members. */

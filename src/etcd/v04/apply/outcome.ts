@@ -1,5 +1,5 @@
-import type { StoreError } from '../../../store/error.ts'
-import type { StoreEvent } from '../../../store/event.ts'
+import type { StoreError } from '../../v2store/error.ts'
+import type { StoreEvent } from '../../v2store/event.ts'
 
 /** What came of an applied entry: the same on every member; one of them may have a client waiting. */
 export type Outcome =

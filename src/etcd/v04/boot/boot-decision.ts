@@ -1,5 +1,5 @@
-import type { RefusalReason } from '../../../discovery/event.ts'
-import type { DiscoveryOutcome } from '../../../discovery/v04-client.ts'
+import type { RefusalReason } from '../../discovery/event.ts'
+import type { DiscoveryOutcome } from '../../discovery/v04-client.ts'
 
 /** Whether the disk holds a log. */
 export type BootKind = 'first' | 'restart'

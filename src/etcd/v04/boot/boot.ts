@@ -1,14 +1,14 @@
-import type { RefusalReason } from '../../../discovery/event.ts'
-import { beginDiscovery, type DiscoveryOutcome } from '../../../discovery/v04-client.ts'
-import type { StartOptions } from '../../../host/program.ts'
-import type { System } from '../../../host/system.ts'
-import type { EtcdConfigured } from '../../event.ts'
-import { tell } from '../../telling.ts'
+import type { StartOptions } from '../../../sim/host/program.ts'
+import type { System } from '../../../sim/host/system.ts'
+import type { RefusalReason } from '../../discovery/event.ts'
+import { beginDiscovery, type DiscoveryOutcome } from '../../discovery/v04-client.ts'
+import { tell } from '../../shared/emit.ts'
+import type { EtcdConfigured } from '../../shared/event.ts'
 import { registryOrder } from '../api/client-api.ts'
+import type { Etcd04Rules } from '../bug-hooks.ts'
 import { say } from '../log.ts'
 import { type Config, readConfig, type ServerAddress } from '../options/config.ts'
 import { findMember, holderOf } from '../registry.ts'
-import type { Etcd04Rules } from '../rules.ts'
 import { createServer } from '../server.ts'
 import type { Etcd04, Phase, Server } from '../state.ts'
 import {
@@ -19,10 +19,10 @@ import {
   planBoot,
 } from './boot-decision.ts'
 import { beginOpening, found } from './bootstrap.ts'
+import { endReturn, retreat } from './demote.ts'
 import { beginJoin } from './join.ts'
 import type { JoinOutcome } from './join-state.ts'
 import { replayLog, takeReplayTime } from './replay.ts'
-import { endReturn, retreat } from './retreat.ts'
 
 /**
  * Begins a process: reads its configuration and its disk, and asks the first one it has to ask.

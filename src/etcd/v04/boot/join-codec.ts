@@ -1,5 +1,5 @@
-import { readFirstObject } from '../../../go/json-syntax.ts'
-import { numberField, textField } from '../../../json-fields.ts'
+import { readFirstObject } from '../../../base/go/json-syntax.ts'
+import { numberField, textField } from '../../../base/json.ts'
 import { command, type JoinCommand } from '../apply/command.ts'
 
 /** Version of the peer protocol that 0.4 speaks. Source: etcd v0.4.9, store/v2. */

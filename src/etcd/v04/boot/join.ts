@@ -1,7 +1,7 @@
-import type { ProgramInput } from '../../../host/program.ts'
-import type { System } from '../../../host/system.ts'
-import { seconds } from '../../../kernel/time.ts'
-import { tell } from '../../telling.ts'
+import { seconds } from '../../../base/time.ts'
+import type { ProgramInput } from '../../../sim/host/program.ts'
+import type { System } from '../../../sim/host/system.ts'
+import { tell } from '../../shared/emit.ts'
 import { say } from '../log.ts'
 import type { Server } from '../state.ts'
 import {

@@ -1,7 +1,6 @@
-import { resolveLocation, targetOf } from '../../../discovery/target.ts'
-import type { ProgramInput } from '../../../host/program.ts'
-import type { System } from '../../../host/system.ts'
-import { seconds } from '../../../kernel/time.ts'
+import { seconds } from '../../../base/time.ts'
+import type { ProgramInput } from '../../../sim/host/program.ts'
+import type { System } from '../../../sim/host/system.ts'
 import {
   type ConnectionFailure,
   type ExchangeId,
@@ -9,7 +8,8 @@ import {
   type HttpRequest,
   headerOf,
   type Timeouts,
-} from '../../../network/http.ts'
+} from '../../../sim/network/http.ts'
+import { resolveLocation, targetOf } from '../../../sim/network/request-url.ts'
 import { say } from '../log.ts'
 import type { Config } from '../options/config.ts'
 import { renderJoinRequest } from './join-codec.ts'

@@ -1,5 +1,5 @@
-import { numberField, parseFields } from '../../../json-fields.ts'
-import { rememberLast } from '../../../remember-last.ts'
+import { numberField, parseFields } from '../../../base/json.ts'
+import { rememberLast } from '../../../base/memoize.ts'
 import { decideJoin, decideVersion, type ListedMachine } from './join-decision.ts'
 import type { PeerAnswer } from './peer-query.ts'
 

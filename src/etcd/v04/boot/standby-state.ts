@@ -1,5 +1,5 @@
-import type { Micros } from '../../../kernel/time.ts'
-import { NEVER } from '../../../kernel/time.ts'
+import type { Micros } from '../../../base/time.ts'
+import { NEVER } from '../../../base/time.ts'
 import { DEFAULT_CLUSTER_CONFIG } from '../apply/cluster-config.ts'
 import type { ListedMachine } from './join-decision.ts'
 import type { PeerQuery } from './peer-query.ts'

@@ -1,7 +1,7 @@
-import { splitHostPort } from '../../../go/url.ts'
-import type { StartOptions } from '../../../host/program.ts'
-import type { Micros } from '../../../kernel/time.ts'
-import { ms } from '../../../kernel/time.ts'
+import { splitHostPort } from '../../../base/go/url.ts'
+import type { Micros } from '../../../base/time.ts'
+import { ms } from '../../../base/time.ts'
+import type { StartOptions } from '../../../sim/host/program.ts'
 import { type ClusterConfig, DEFAULT_CLUSTER_CONFIG } from '../apply/cluster-config.ts'
 import { readConfigFiles, readPeersFile, type TextFiles } from './config-file.ts'
 import {

@@ -1,5 +1,5 @@
-import { parseGoBool } from '../../../go/number.ts'
-import { goQuote } from '../../../go/quote.ts'
+import { parseGoBool } from '../../../base/go/number.ts'
+import { goQuote } from '../../../base/go/quote.ts'
 import { DEPRECATED_FLAGS, FLAGS, type FlagSpec } from './flag-table.ts'
 
 /** Settings by flag name, as text that fits the flag's type. */

@@ -1,18 +1,26 @@
-import type { Action, Effect, Observation } from '../../../goraft/effect.ts'
-import type { RaftInput } from '../../../goraft/input.ts'
-import type { LogEntry } from '../../../goraft/message.ts'
-import { nextCommitted, takeEffect, takeTicket } from '../../../goraft/raft.ts'
-import { step } from '../../../goraft/step.ts'
-import { foldNumber } from '../../../hash.ts'
-import type { System } from '../../../host/system.ts'
-import { digestStore } from '../../../store/store.ts'
-import { tell, tellRoutine } from '../../telling.ts'
-import { answerOutcome, answerProposalLost, answerProposalRefused } from '../api/answer-waiting.ts'
+import { foldNumber } from '../../../base/hash.ts'
+import type { System } from '../../../sim/host/system.ts'
+import type { Action, Effect, Observation } from '../../goraft/effect.ts'
+import type { RaftInput } from '../../goraft/input.ts'
+import type { LogEntry } from '../../goraft/message.ts'
+import { nextCommitted, takeEffect, takeTicket } from '../../goraft/raft.ts'
+import { step } from '../../goraft/step.ts'
+import { tell, tellRoutine } from '../../shared/emit.ts'
+import { digestStore } from '../../v2store/store.ts'
+import {
+  answerOutcome,
+  answerProposalLost,
+  answerProposalRefused,
+} from '../api/pending-requests.ts'
 import { applyEntry } from '../apply/apply.ts'
 import { type EtcdCommand, isEtcdCommand } from '../apply/command.ts'
 import type { Outcome } from '../apply/outcome.ts'
 import type { Server, Waiting } from '../state.ts'
-import { learnLineage } from './lineage.ts'
+import { learnLineage } from './cluster-id.ts'
+import { persistCut, persistEntries } from './persistence.ts'
+import { reportObservation } from './raft-report.ts'
+import { awaitSnapshot } from './snapshot-ticker.ts'
+import { recover, sendSnapshot } from './snapshot-transfer.ts'
 import {
   replyStopped,
   replyTo,
@@ -20,11 +28,7 @@ import {
   sendVote,
   startTicker,
   stopTicker,
-} from './peer-calls.ts'
-import { persistCut, persistEntries } from './persistence.ts'
-import { reportObservation } from './raft-report.ts'
-import { awaitSnapshot } from './snapshot-ticker.ts'
-import { recover, sendSnapshot } from './snapshot-transfer.ts'
+} from './transporter.ts'
 
 /** The election timer of Raft. */
 export const ELECTION_TIMER = 'election'

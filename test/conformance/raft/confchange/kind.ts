@@ -3,15 +3,15 @@ import {
   enterJoint,
   leaveJoint,
   simpleChange,
-} from '../../../../src/raft/changer.ts'
-import { type Members, NO_MEMBERS } from '../../../../src/raft/members.ts'
+} from '../../../../src/etcd/raft/changer.ts'
+import { type Members, NO_MEMBERS } from '../../../../src/etcd/raft/tracker.ts'
 import type { ConformanceKind } from '../../kind.ts'
 import { parseOperations } from '../conf-operations.ts'
 import { type Directive, parseBoolean, requiredValue } from '../datadriven/directive.ts'
 import { type Handler, playFile } from '../datadriven/play.ts'
 import { describeConfiguration } from '../format/configuration.ts'
 import { describeProgresses } from '../format/progress.ts'
-import { Refused } from '../refused.ts'
+import { Refused } from '../rejected.ts'
 
 /** Nothing here is sent; upstream's tests have a window of ten. */
 const WINDOW = { maxInflightMessages: 10, maxInflightBytes: 0 }

@@ -1,5 +1,5 @@
 import type { Argument } from './directive.ts'
-import { WrongUse } from './wrong-use.ts'
+import { WrongUse } from './usage-error.ts'
 
 export interface CommandLine {
   readonly command: string

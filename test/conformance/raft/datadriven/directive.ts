@@ -1,4 +1,4 @@
-import { WrongUse } from './wrong-use.ts'
+import { WrongUse } from './usage-error.ts'
 
 /** One argument of a command: `key`, `key=value` or `key=(first, second)`. */
 export interface Argument {

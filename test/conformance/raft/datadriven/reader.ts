@@ -1,6 +1,6 @@
 import { type CommandLine, parseCommandLine } from './command-line.ts'
 import type { Directive } from './directive.ts'
-import { WrongUse } from './wrong-use.ts'
+import { WrongUse } from './usage-error.ts'
 
 const SEPARATOR = '----'
 

@@ -1,4 +1,4 @@
-import { goQuote } from '../../../../src/go/quote.ts'
+import { goQuote } from '../../../../src/base/go/quote.ts'
 
 /** Bytes of a text, one char per byte. */
 export function bytesOf(text: string): string {

@@ -1,5 +1,5 @@
-import type { ConfChange, ConfOperation, ConfState } from '../../../../src/raft/conf-change.ts'
-import type { Snapshot } from '../../../../src/raft/message.ts'
+import type { ConfChange, ConfOperation, ConfState } from '../../../../src/etcd/raft/conf-change.ts'
+import type { Snapshot } from '../../../../src/etcd/raft/message.ts'
 import { quoteBytes } from './bytes.ts'
 
 /** `voters=(1 2 3)&&(1 2) learners=(4) learners_next=(3) autoleave`; ids in hex. */

@@ -1,5 +1,5 @@
-import type { ConfOperation } from '../../../../src/raft/conf-change.ts'
-import type { Entry, EntryKind } from '../../../../src/raft/log/entry.ts'
+import type { ConfOperation } from '../../../../src/etcd/raft/conf-change.ts'
+import type { Entry, EntryKind } from '../../../../src/etcd/raft/log/entry.ts'
 import { quoteBytes } from './bytes.ts'
 
 const TYPES: Readonly<Record<EntryKind, string>> = {

@@ -4,8 +4,8 @@ import {
   type Message,
   type MessageKind,
   NONE,
-} from '../../../../src/raft/message.ts'
-import { WrongUse } from '../datadriven/wrong-use.ts'
+} from '../../../../src/etcd/raft/message.ts'
+import { WrongUse } from '../datadriven/usage-error.ts'
 import { describeSnapshot } from './configuration.ts'
 import { describeEntry } from './entry.ts'
 

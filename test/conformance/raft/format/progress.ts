@@ -3,7 +3,7 @@ import {
   isPaused,
   isWindowFull,
   type Progress,
-} from '../../../../src/raft/progress.ts'
+} from '../../../../src/etcd/raft/progress.ts'
 
 const STATES: Readonly<Record<Progress['state'], string>> = {
   probe: 'StateProbe',

@@ -1,4 +1,4 @@
-import type { ReadState, Ready, Role } from '../../../../src/raft/ready.ts'
+import type { ReadState, Ready, Role } from '../../../../src/etcd/raft/ready.ts'
 import { describeSnapshot } from './configuration.ts'
 import { describeEntries } from './entry.ts'
 import { describeMessage } from './message.ts'

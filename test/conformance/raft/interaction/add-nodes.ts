@@ -1,9 +1,9 @@
-import { goQuote } from '../../../../src/go/quote.ts'
-import type { RaftConfig } from '../../../../src/raft/config.ts'
-import { createRaft } from '../../../../src/raft/create.ts'
-import { MemoryStorage } from '../../../../src/raft/log/memory-storage.ts'
-import type { Snapshot } from '../../../../src/raft/message.ts'
-import { raftRules } from '../../../../src/raft/rules.ts'
+import { goQuote } from '../../../../src/base/go/quote.ts'
+import type { RaftConfig } from '../../../../src/etcd/raft/config.ts'
+import { createRaft } from '../../../../src/etcd/raft/create.ts'
+import { MemoryStorage } from '../../../../src/etcd/raft/log/memory-storage.ts'
+import type { Snapshot } from '../../../../src/etcd/raft/message.ts'
+import { raftRules } from '../../../../src/etcd/raft/rules.ts'
 import {
   argumentAt,
   type Directive,
@@ -11,9 +11,9 @@ import {
   parseBoolean,
   parseCount,
 } from '../datadriven/directive.ts'
-import { WrongUse } from '../datadriven/wrong-use.ts'
+import { WrongUse } from '../datadriven/usage-error.ts'
 import { logLineOf } from '../log-line/log-line.ts'
-import { Refused } from '../refused.ts'
+import { Refused } from '../rejected.ts'
 import { accept, type Cluster } from './cluster.ts'
 import { HistoryStorage } from './history-storage.ts'
 

@@ -1,7 +1,7 @@
-import { APPEND_THREAD, APPLY_THREAD, type Message } from '../../../../src/raft/message.ts'
-import { step } from '../../../../src/raft/node.ts'
+import { APPEND_THREAD, APPLY_THREAD, type Message } from '../../../../src/etcd/raft/message.ts'
+import { step } from '../../../../src/etcd/raft/node.ts'
 import { type Directive, parseCount } from '../datadriven/directive.ts'
-import { WrongUse } from '../datadriven/wrong-use.ts'
+import { WrongUse } from '../datadriven/usage-error.ts'
 import { describeMessage, messageTypeOf } from '../format/message.ts'
 import { type Cluster, nodeOf, refusalText } from './cluster.ts'
 

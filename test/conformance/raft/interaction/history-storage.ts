@@ -1,9 +1,9 @@
-import type { ConfState } from '../../../../src/raft/conf-change.ts'
-import type { Entry } from '../../../../src/raft/log/entry.ts'
-import type { MemoryStorage } from '../../../../src/raft/log/memory-storage.ts'
-import type { Storage } from '../../../../src/raft/log/storage.ts'
-import type { Snapshot } from '../../../../src/raft/message.ts'
-import type { HardState } from '../../../../src/raft/ready.ts'
+import type { ConfState } from '../../../../src/etcd/raft/conf-change.ts'
+import type { Entry } from '../../../../src/etcd/raft/log/entry.ts'
+import type { MemoryStorage } from '../../../../src/etcd/raft/log/memory-storage.ts'
+import type { Storage } from '../../../../src/etcd/raft/log/storage.ts'
+import type { Snapshot } from '../../../../src/etcd/raft/message.ts'
+import type { HardState } from '../../../../src/etcd/raft/ready.ts'
 
 /** A storage that answers with the application's newest snapshot, whatever was compacted. */
 export class HistoryStorage implements Storage {

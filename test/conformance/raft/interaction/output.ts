@@ -1,4 +1,4 @@
-import { Refused } from '../refused.ts'
+import { Refused } from '../rejected.ts'
 
 const LEVELS = ['DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL', 'NONE'] as const
 

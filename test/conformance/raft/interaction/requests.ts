@@ -1,5 +1,5 @@
-import type { ConfTransition } from '../../../../src/raft/conf-change.ts'
-import { message } from '../../../../src/raft/message.ts'
+import type { ConfTransition } from '../../../../src/etcd/raft/conf-change.ts'
+import { message } from '../../../../src/etcd/raft/message.ts'
 import {
   campaign,
   forgetLeader,
@@ -8,7 +8,7 @@ import {
   reportUnreachable,
   tick,
   transferLeader,
-} from '../../../../src/raft/node.ts'
+} from '../../../../src/etcd/raft/node.ts'
 import { parseOperations } from '../conf-operations.ts'
 import {
   argumentAt,
@@ -18,10 +18,10 @@ import {
   parseCount,
   requiredValue,
 } from '../datadriven/directive.ts'
-import { WrongUse } from '../datadriven/wrong-use.ts'
+import { WrongUse } from '../datadriven/usage-error.ts'
 import { bytesOf } from '../format/bytes.ts'
 import { describeMessage } from '../format/message.ts'
-import { Refused } from '../refused.ts'
+import { Refused } from '../rejected.ts'
 import { accept, type Cluster, firstNode, idsOf, nodeOf } from './cluster.ts'
 
 /** `campaign ID` */

@@ -1,6 +1,6 @@
-import { hasReady } from '../../../../src/raft/hand-out.ts'
+import { hasReady } from '../../../../src/etcd/raft/raw-node.ts'
 import { type Directive, keyedValues } from '../datadriven/directive.ts'
-import { WrongUse } from '../datadriven/wrong-use.ts'
+import { WrongUse } from '../datadriven/usage-error.ts'
 import { type Cluster, idsOf, type Node, nodeOf } from './cluster.ts'
 import { deliver, isFor, type Recipient } from './delivery.ts'
 import { processAppendThread, processApplyThread, processReady } from './node-work.ts'

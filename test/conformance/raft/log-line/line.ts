@@ -1,5 +1,5 @@
-import type { LogEnd } from '../../../../src/raft/log/entry.ts'
-import type { Observation } from '../../../../src/raft/observation.ts'
+import type { LogEnd } from '../../../../src/etcd/raft/log/entry.ts'
+import type { Observation } from '../../../../src/etcd/raft/trace-events.ts'
 import { hex } from '../format/message.ts'
 
 export type LogLevel = 'DEBUG' | 'INFO' | 'WARN' | 'ERROR'

@@ -1,4 +1,4 @@
-import type { Observation } from '../../../../src/raft/observation.ts'
+import type { Observation } from '../../../../src/etcd/raft/trace-events.ts'
 import { ELECTION_LINES } from './election.ts'
 import type { LogLine, Told, Wordings } from './line.ts'
 import { REPLICATION_LINES } from './replication.ts'

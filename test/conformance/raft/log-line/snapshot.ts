@@ -1,4 +1,4 @@
-import type { Progress } from '../../../../src/raft/progress.ts'
+import type { Progress } from '../../../../src/etcd/raft/progress.ts'
 import { describeConfState } from '../format/configuration.ts'
 import { hex } from '../format/message.ts'
 import { describeProgress } from '../format/progress.ts'

@@ -1,4 +1,4 @@
-import type { Observation } from '../../../../src/raft/observation.ts'
+import type { Observation } from '../../../../src/etcd/raft/trace-events.ts'
 import { describeConfiguration } from '../format/configuration.ts'
 import { hex } from '../format/message.ts'
 import { debug, error, info, type LogLine, type Wordings } from './line.ts'

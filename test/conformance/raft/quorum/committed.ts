@@ -1,5 +1,5 @@
-import { majorityIndex } from '../../../../src/raft/quorum.ts'
-import { raftRules } from '../../../../src/raft/rules.ts'
+import { majorityIndex } from '../../../../src/etcd/raft/quorum.ts'
+import { raftRules } from '../../../../src/etcd/raft/rules.ts'
 import type { QuorumCase } from './quorum-case.ts'
 
 /** Given the id of a voter, what it has acknowledged; 0 when that is not known. */

@@ -1,7 +1,7 @@
 import type { ConformanceKind } from '../../kind.ts'
 import { type Directive, keyedValues, parseCount } from '../datadriven/directive.ts'
 import { playFile } from '../datadriven/play.ts'
-import { WrongUse } from '../datadriven/wrong-use.ts'
+import { WrongUse } from '../datadriven/usage-error.ts'
 import { describeCommitted } from './committed.ts'
 import { NO, type QuorumCase, YES } from './quorum-case.ts'
 import { describeVote } from './vote.ts'

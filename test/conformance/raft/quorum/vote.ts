@@ -1,5 +1,5 @@
-import { jointVote, majorityVote } from '../../../../src/raft/quorum.ts'
-import { raftRules } from '../../../../src/raft/rules.ts'
+import { jointVote, majorityVote } from '../../../../src/etcd/raft/quorum.ts'
+import { raftRules } from '../../../../src/etcd/raft/rules.ts'
 import { type QuorumCase, YES } from './quorum-case.ts'
 
 const WORDS = { won: 'VoteWon', lost: 'VoteLost', pending: 'VotePending' } as const

@@ -1,11 +1,10 @@
 import { isDeepStrictEqual } from 'node:util'
-import { BrokenPromise } from '../../../../src/assert.ts'
-import type { ConfOperation } from '../../../../src/raft/conf-change.ts'
-import type { RaftConfig } from '../../../../src/raft/config.ts'
-import { createRaft } from '../../../../src/raft/create.ts'
-import { advance, hasReady, ready } from '../../../../src/raft/hand-out.ts'
-import { MemoryStorage } from '../../../../src/raft/log/memory-storage.ts'
-import type { Message } from '../../../../src/raft/message.ts'
+import { BrokenPromise } from '../../../../src/base/assert.ts'
+import type { ConfOperation } from '../../../../src/etcd/raft/conf-change.ts'
+import type { RaftConfig } from '../../../../src/etcd/raft/config.ts'
+import { createRaft } from '../../../../src/etcd/raft/create.ts'
+import { MemoryStorage } from '../../../../src/etcd/raft/log/memory-storage.ts'
+import type { Message } from '../../../../src/etcd/raft/message.ts'
 import {
   applyConfChange,
   bootstrap,
@@ -17,10 +16,11 @@ import {
   step,
   tick,
   transferLeader,
-} from '../../../../src/raft/node.ts'
-import { RaftPanic } from '../../../../src/raft/panic.ts'
-import type { Raft } from '../../../../src/raft/raft.ts'
-import type { Ready, Refusal } from '../../../../src/raft/ready.ts'
+} from '../../../../src/etcd/raft/node.ts'
+import { RaftPanic } from '../../../../src/etcd/raft/panic.ts'
+import type { Raft } from '../../../../src/etcd/raft/raft.ts'
+import { advance, hasReady, ready } from '../../../../src/etcd/raft/raw-node.ts'
+import type { Ready, Refusal } from '../../../../src/etcd/raft/ready.ts'
 import {
   changeOf,
   comparable,

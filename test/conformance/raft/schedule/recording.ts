@@ -1,7 +1,7 @@
-import type { ConfOperation, ConfState } from '../../../../src/raft/conf-change.ts'
-import { EMPTY_ENTRY, type Entry } from '../../../../src/raft/log/entry.ts'
-import { type Message, type MessageKind, message } from '../../../../src/raft/message.ts'
-import type { HardState, ReadState, Ready, SoftState } from '../../../../src/raft/ready.ts'
+import type { ConfOperation, ConfState } from '../../../../src/etcd/raft/conf-change.ts'
+import { EMPTY_ENTRY, type Entry } from '../../../../src/etcd/raft/log/entry.ts'
+import { type Message, type MessageKind, message } from '../../../../src/etcd/raft/message.ts'
+import type { HardState, ReadState, Ready, SoftState } from '../../../../src/etcd/raft/ready.ts'
 
 // The format is described in test/fixtures/raft-3.4/README.md. What would be 0, false or empty is left out.
 

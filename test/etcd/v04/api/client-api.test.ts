@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { ms, seconds } from '../../../../src/kernel/time.ts'
+import { ms, seconds } from '../../../../src/base/time.ts'
 import { Lab, nameOf } from '../lab.ts'
 
 interface Recorded {

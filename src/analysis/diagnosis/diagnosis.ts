@@ -1,0 +1,126 @@
+import { saySpan } from '../../base/text/format-time.ts'
+import { sayNames } from '../../base/text/name-list.ts'
+import type { SimTime } from '../../base/time.ts'
+import type { Recorded } from '../../world/trace/event.ts'
+import { commandOf } from './commands/rejected.ts'
+import { type Episode, explainCourse } from './engine.ts'
+import type { Setting } from './facts.ts'
+import { type Symptom, sayAt } from './symptom.ts'
+
+/** A trouble with its one cause, said by someone who sees everything. */
+export interface Diagnosis {
+  /** Name of the cause: "quorum-lost". */
+  readonly name: string
+  /** Where it is put right. */
+  readonly machine: string
+  /** All machines that it is about, `machine` first. */
+  readonly machines: readonly string[]
+  /** The cause, in whole sentences. */
+  readonly sentence: string
+  /** The cure, in whole sentences. */
+  readonly remedy: string
+  /** What follows from it, each half a sentence; empty when nobody is hurt. */
+  readonly follows: readonly string[]
+  /** When it was over, or nobody suffered from it any more; null when it still hurts at the end. */
+  readonly until: SimTime | null
+  /** Numbers of the events that show it, rising. */
+  readonly evidence: readonly number[]
+}
+
+/** What went wrong in a run, by time; empty when nothing did. */
+export const diagnose = (events: readonly Recorded[], setting: Setting): readonly Diagnosis[] =>
+  explainCourse(events, setting).map(diagnosisOf)
+
+/** A cause with what follows from it, in words. */
+export function diagnosisOf(episode: Omit<Episode, 'first' | 'rivals'>): Diagnosis {
+  const { cause, follows, until, isHarmless = false } = episode
+  const { name, machine, machines, sentence, remedy, seq, evidence = [] } = cause
+  const seqs = [seq, ...evidence, ...follows.map((one) => one.seq)].filter((one) => one > 0)
+  return {
+    name,
+    machine,
+    machines,
+    sentence:
+      until === null || isHarmless ? sentence : `${sentence} By ${sayAt(until)} it was over.`,
+    remedy,
+    follows: sayFollows(follows, cause.at),
+    until,
+    evidence: [...new Set(seqs)].sort((a, b) => a - b),
+  }
+}
+
+/** Symptoms in words; the same of several machines at once is said once. @param since Time of their cause. */
+export function sayFollows(follows: readonly Symptom[], since: SimTime): readonly string[] {
+  const groups = new Map<string, Symptom[]>()
+  for (const one of follows.map((symptom) => sinceCause(symptom, since))) {
+    // Machines that fail alike are told with the time of the first.
+    const isShared = /^(?:ended|not-started|waits|apart|unheard|no-quorum|forgotten)$/.test(
+      one.kind,
+    )
+    const key = isShared ? one.kind : `${one.kind} ${saySymptom(one, [one.machine])}`
+    groups.set(key, [...(groups.get(key) ?? []), one])
+  }
+  return [...groups.values()].flatMap((all) => {
+    const [first, ...others] = all.sort((a, b) => a.at - b.at)
+    const machines = [...new Set(all.map(({ machine }) => machine))]
+    return first === undefined ? [] : [saySymptom(first, machines, others.at(-1)?.at)]
+  })
+}
+
+/** An etcd that had ended before for another reason is told of with the first end that this cause has led to. */
+function sinceCause(symptom: Symptom, since: SimTime): Symptom {
+  if (symptom.kind !== 'ended' || symptom.at >= since) return symptom
+  return { ...symptom, at: symptom.ends.find((at) => at >= since) ?? symptom.at }
+}
+
+/**
+ * What is complained about, as half a sentence about one machine or several.
+ *
+ * @param last When it began on the last of them.
+ */
+function saySymptom(
+  symptom: Symptom,
+  machines: readonly string[],
+  last: SimTime = symptom.at,
+): string {
+  const since = sayAt(symptom.at)
+  const names = sayNames(machines)
+  const [has, its] = machines.length > 1 ? ['have', 'their'] : ['has', 'its']
+  switch (symptom.kind) {
+    case 'ended':
+      return sayAt(last) === since
+        ? `the etcd of ${names} ended at ${since}`
+        : `the etcd of ${names} ended between ${since} and ${sayAt(last)}`
+    case 'not-started':
+      return `no etcd runs on ${names}`
+    case 'no-quorum':
+      return `no write and no change of members has succeeded since ${since}`
+    case 'unsteady':
+      return `the members have stood for election ${symptom.elections} times since ${since}`
+    case 'slow':
+      if (symptom.call !== undefined) return `"${symptom.call}" came to nothing at ${since}`
+      return symptom.tookUs === 0
+        ? 'every write waits, and heartbeats come late'
+        : `a write takes ${saySpan(symptom.tookUs)}`
+    case 'waits':
+      return `${names} ${has} answered nobody since ${its} start at ${since}`
+    case 'apart':
+      return `${names} ${has} had a cluster of ${its} own since ${since}`
+    case 'unheard':
+      return `the others have called ${names} in vain since ${since}`
+    case 'barred':
+      return `${names} ${has} called ${symptom.to} in vain since ${since}`
+    case 'refused':
+      return `"${symptom.asked.id}" ${(symptom.asked.status ?? 0) >= 500 ? 'was refused' : `got ${symptom.asked.status ?? 'no connection'}`} at ${since}`
+    case 'rejected':
+      return `"${commandOf(symptom.complaint)}" ${symptom.complaint.output === '' ? 'printed nothing' : 'was refused'} at ${since}`
+    case 'forgotten':
+      return `${names} ${has} forgotten what had been written`
+    case 'unanswered':
+      return `"${symptom.id}" came to nothing at ${since}`
+    case 'short-lived':
+      return `${symptom.key.key} was to live for ${symptom.key.ttlSeconds} s and was gone after ${sayAt(symptom.key.livedUs)}`
+    case 'violated':
+      return `${symptom.invariant} is broken`
+  }
+}

@@ -1,0 +1,207 @@
+import { seconds } from '../../base/time.ts'
+import type { Intervention } from '../../world/runtime/action.ts'
+import type { Recorded } from '../../world/trace/event.ts'
+import { createSeen, isUse, observe, situationAfter } from './collect-facts.ts'
+import type { Setting, Situation, Start } from './facts.ts'
+import type { Seen } from './facts-builder.ts'
+import { type Cause, chooseCauses, type Explained, groupFindings } from './finding.ts'
+import { known, unexplained } from './known.ts'
+import { quorumOf } from './quorum.ts'
+import { SUSPECTS } from './registry.ts'
+import { type Symptom, symptomsOf } from './symptom.ts'
+import { flawedDocument } from './user-data.ts'
+
+/** A cause that hurt for a while; `until` is null when it still does. */
+export interface Episode extends Explained {
+  readonly until: number | null
+  /** Whether the fault itself is still there at the end, though nobody suffers from it any more. */
+  readonly isHarmless?: boolean
+  /** As it was seen first. */
+  readonly first: Explained
+}
+
+/**
+ * What hurts in a situation, each thing under its one cause, and what was meant otherwise; nothing when all is
+ * well.
+ */
+export function explain(situation: Situation): readonly Explained[] {
+  const symptoms = symptomsOf(situation)
+  // Only what is known of documents and tokens has a word where nobody is hurt.
+  const suspects = symptoms.length === 0 ? [known, flawedDocument] : SUSPECTS
+  const causes = groupFindings(suspects.flatMap((suspect) => suspect(situation, symptoms))).map(
+    (cause) => withQuorum(situation, symptoms, cause),
+  )
+  const chosen = chooseCauses(causes, symptoms)
+  const told = new Set(chosen.flatMap(({ follows }) => follows))
+  const rest = symptoms.filter((one) => !told.has(one))
+  const guessless = chooseCauses(groupFindings(unexplained(situation, rest)), rest)
+  const sick = new Set([...chosen, ...guessless].flatMap(({ cause }) => cause.machines))
+  const notes = causes.filter(
+    ({ isNote = false, machines, explains }) =>
+      isNote && explains.length === 0 && !machines.some((machine) => sick.has(machine)),
+  )
+  return [
+    ...[...chosen, ...guessless].sort((a, b) => rankOf(a) - rankOf(b)),
+    ...notes.map((cause) => ({ cause, follows: [], rivals: [] })),
+  ]
+}
+
+/** Whether a cluster is hurt, 0, or only a call that somebody made, 1: that one is told after it. */
+const rankOf = ({ follows }: Pick<Explained, 'follows'>): number =>
+  Number(follows.every(({ kind }) => /^(?:refused|rejected|unanswered)$/.test(kind)))
+
+/** Who names why members did not start names why their cluster has no majority, if they would be one. */
+function withQuorum(situation: Situation, symptoms: readonly Symptom[], cause: Cause): Cause {
+  const { isProven = false, explains } = cause
+  const kept = new Set(
+    explains.filter(({ kind }) => /^(?:ended|not-started)$/.test(kind)).map((one) => one.machine),
+  )
+  if (!isProven || kept.size === 0) return cause
+  const missed = symptoms.filter((symptom) => {
+    if (explains.includes(symptom)) return false
+    if (symptom.kind === 'waits') return isWaitedFor(situation, symptom.start, kept)
+    if (symptom.kind !== 'no-quorum') return false
+    const { present, missing, needed } = quorumOf(situation, symptom.lineage)
+    const back = missing.filter(({ machine = '' }) => kept.has(machine))
+    return present.length + back.length >= needed
+  })
+  return missed.length === 0 ? cause : { ...cause, explains: [...explains, ...missed] }
+}
+
+/** Whether one of these machines was to register under the token of somebody who waits for more. */
+function isWaitedFor(
+  { documents }: Situation,
+  { config, serving }: Start,
+  kept: ReadonlySet<string>,
+): boolean {
+  if (config.discovery === '' || serving !== null) return false
+  return [...kept].some((machine) => documents.get(machine)?.includes(config.discovery) === true)
+}
+
+/** By this a cause is known again. */
+export const keyOf = ({ name, machine }: Cause): string => `${name} ${machine}`
+
+/**
+ * What hurt in the course of a run. It is looked at just before each thing that was done to it, before a fault ends, and at its end:
+ * what a later step mended is told as over.
+ */
+export function explainCourse(events: readonly Recorded[], setting: Setting): readonly Episode[] {
+  const seen = createSeen(setting.edition)
+  const found = new Map<string, Episode>()
+  const explained = new Set<number>()
+  let last = -seconds(1)
+  for (const [place, recorded] of events.entries()) {
+    const { t: now, event } = recorded
+    const isMending =
+      event.kind === 'fault.ended' ||
+      (event.kind === 'intervention.applied' && mayMend(event.does, seen))
+    if (isMending && now > last) {
+      last = now
+      const situation = situationAfter(seen, { ...setting, now, violated: [] }, events)
+      const symptoms = symptomsOf(situation)
+      // The events so far are copied only where something is to be explained.
+      const past =
+        symptoms.length === 0 ? [] : explain({ ...situation, events: events.slice(0, place) })
+      note(
+        found,
+        explained,
+        past.filter((one) => isNoticed(one, situation)),
+        situation,
+      )
+    }
+    observe(seen, recorded)
+  }
+  const situation = situationAfter(seen, setting, events)
+  const present = explain(situation)
+  note(found, explained, present, situation)
+  const keys = new Set(present.map(({ cause }) => keyOf(cause)))
+  return [...found.values()]
+    .map((one) => {
+      const isHarmless = one.until === null && !keys.has(keyOf(one.cause))
+      return isHarmless ? { ...one, ...one.first, until: situation.now, isHarmless } : one
+    })
+    .sort((a, b) => rankOf(a) - rankOf(b))
+}
+
+/** Whether the fault itself that a cause names is still there, whoever suffers from it. */
+const isInForce = ({ name, seq }: Cause, { cut, barred, faults }: Situation): boolean =>
+  (name === 'slow-disk' && faults.some((fault) => fault.seq === seq)) ||
+  (name === 'cut-off' && [...cut.values()].some((fact) => fact.seq === seq)) ||
+  (name === 'firewall' &&
+    [...barred.values()].some((places) => [...places.values()].some((fact) => fact.seq === seq)))
+
+/** Commands mend what earlier ones were refused for; all other use of a cluster leaves it as it is. */
+const mayMend = (does: Intervention, { complaints }: Seen): boolean =>
+  !isUse(does) || (does.kind === 'etcdctl' && complaints.length > 0)
+
+/** A cluster that stands still while nobody asks is being built or mended. */
+function isNoticed({ cause, follows }: Explained, { failures }: Situation): boolean {
+  // That a member is not there, or not yet, is no trouble once it is; so it is with who is let in later.
+  if (
+    /^(?:not-running|addition-refused|removal-refused)$/.test(cause.name) ||
+    follows.every(({ kind }) => kind === 'unanswered') ||
+    (cause.name === 'unexplained' && follows.every(({ kind }) => kind === 'waits'))
+  )
+    return false
+  const isQuiet = ({ kind }: Symptom): boolean => /^(?:no-quorum|unsteady|slow)$/.test(kind)
+  return !follows.every(isQuiet) || failures.some(({ at }) => at >= cause.at)
+}
+
+const isWider = (cause: Cause, other: Cause): boolean =>
+  cause.name === other.name && other.machines.every((machine) => cause.machines.includes(machine))
+
+/** Trouble of the whole cluster shows at whichever member is asked. */
+const isSameTrouble = (cause: Cause, other: Cause): boolean =>
+  cause.name === other.name && cause.sentence === other.sentence
+
+/** Whether all that a cause has led to is still there, under another cause. */
+const isStillFelt = ({ follows }: Explained, told: readonly Explained[]): boolean =>
+  follows.length > 0 &&
+  follows.every(({ kind, machine, seq }) =>
+    told.some((one) =>
+      one.follows.some((hurt) => {
+        return hurt.kind === kind && hurt.machine === machine && hurt.seq === seq
+      }),
+    ),
+  )
+
+function note(
+  found: Map<string, Episode>,
+  explained: Set<number>,
+  causes: readonly Explained[],
+  situation: Situation,
+): void {
+  const { now, touchedAt } = situation
+  // What has been explained once needs no guess later, when its cause is half mended.
+  const told = causes.filter(
+    ({ cause, follows }) =>
+      cause.name !== 'unexplained' || !follows.every(({ seq }) => explained.has(seq)),
+  )
+  for (const { cause, follows } of told) {
+    if (cause.name !== 'unexplained') for (const { seq } of follows) explained.add(seq)
+  }
+  const keys = new Set(told.map(({ cause }) => keyOf(cause)))
+  for (const [key, episode] of found) {
+    if (episode.until !== null || keys.has(key) || isInForce(episode.cause, situation)) continue
+    found.delete(key)
+    const heir = told.find(({ cause }) => isSameTrouble(cause, episode.cause))
+    if (heir !== undefined) {
+      found.set(keyOf(heir.cause), episode)
+      continue
+    }
+    // A cure that is half done changes the cause and mends nothing.
+    if (isStillFelt(episode, told)) continue
+    // What is told of more machines by now is no trouble of its own.
+    if (told.some(({ cause }) => isWider(cause, episode.cause))) continue
+    // What was done about it meanwhile is no part of it.
+    const until = /^(?:cut-off|firewall|slow-disk)$/.test(episode.cause.name) ? touchedAt : now
+    found.set(`${key} ${episode.first.cause.seq}`, { ...episode, ...episode.first, until })
+  }
+  for (const one of told) {
+    const key = keyOf(one.cause)
+    const closed = `${key} ${one.cause.seq}`
+    const first = (found.get(key) ?? found.get(closed))?.first ?? one
+    found.delete(closed)
+    found.set(key, { ...one, first, until: null })
+  }
+}

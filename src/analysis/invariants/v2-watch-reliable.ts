@@ -1,0 +1,199 @@
+import type { WatchBegan } from '../../etcd/shared/event.ts'
+import { HISTORY_CAPACITY } from '../../etcd/v2store/history.ts'
+import {
+  type Change,
+  cloneWatch,
+  isOfInterest,
+  judgeChange,
+  type Watch,
+} from './expected-watch-events.ts'
+import { type Heard, type Invariant, type Violation, violationAt } from './invariant.ts'
+import {
+  cloneResidents,
+  createResidents,
+  follow,
+  isGone,
+  RESIDENT_KINDS,
+  type Residents,
+  showName,
+} from './running-members.ts'
+
+/** What clients of one member may ask for. */
+interface Changes {
+  /** The last thousand, in no order. */
+  readonly recent: Change[]
+  count: number
+  /** Index of the last one. */
+  last: number
+  /** Index of a renewal that is told next. */
+  renewal: number
+  readonly watches: Map<number, Watch>
+}
+
+interface State {
+  /** By member. */
+  readonly members: Map<string, Changes>
+  readonly residents: Residents
+}
+
+const NAME = 'watch-events-complete'
+
+/**
+ * Whoever waits for changes of a key or of all below it is sent each of them from the index on that
+ * was asked for: once, in order; or is refused because they are forgotten.
+ *
+ * What a member took over with a snapshot of the leader's it never saw happen: nobody hears of it.
+ *
+ * Source: etcd v3.4.23, etcdserver/api/v2store, watcher_hub.go and event_history.go.
+ */
+export const watchEventsComplete: Invariant<State> = {
+  name: NAME,
+  claim: 'Who waits for changes is sent each of them once and in order, or is refused.',
+  kinds: [
+    'store.changed',
+    'store.expired',
+    'store.renewed',
+    'watch.began',
+    'watch.refused',
+    'watch.told',
+    'watch.ended',
+    ...RESIDENT_KINDS,
+  ],
+  create: () => ({ members: new Map(), residents: createResidents() }),
+  clone: ({ members, residents }) => ({
+    members: new Map([...members].map(([name, changes]) => [name, cloneChanges(changes)])),
+    residents: cloneResidents(residents),
+  }),
+  fold,
+}
+
+function cloneChanges(changes: Changes): Changes {
+  const watches = new Map([...changes.watches].map(([id, watch]) => [id, cloneWatch(watch)]))
+  return { ...changes, recent: [...changes.recent], watches }
+}
+
+function fold(state: State, heard: Heard): Violation | undefined {
+  const { event, machine } = heard
+  const gone = follow(state.residents, heard)
+  if (gone !== undefined) {
+    for (const key of state.members.keys()) if (isGone(gone, key)) state.members.delete(key)
+  }
+  if (machine === null || !('name' in event)) return undefined
+  const changes = changesOf(state, showName(state.residents, machine, event.name))
+  const claim = judge(changes, heard)
+  if (claim === undefined) return undefined
+  const { text, causes } = claim
+  return violationAt(heard, { invariant: NAME, claim: `On ${machine} ${text}.`, causes })
+}
+
+function changesOf({ members }: State, member: string): Changes {
+  const known = members.get(member)
+  if (known !== undefined) return known
+  const changes = { recent: [], count: 0, last: 0, renewal: 0, watches: new Map() }
+  members.set(member, changes)
+  return changes
+}
+
+/** What is wrong, and the events that show it. */
+interface Breach {
+  readonly text: string
+  readonly causes: readonly number[]
+}
+
+function judge(changes: Changes, { event, seq }: Heard): Breach | undefined {
+  switch (event.kind) {
+    case 'store.renewed':
+      changes.renewal = event.index
+      return undefined
+    case 'store.changed':
+    case 'store.expired': {
+      const { key, index } = event
+      const action = event.kind === 'store.expired' ? 'expire' : event.action
+      const isRemoval = ['delete', 'expire', 'compareAndDelete'].includes(action)
+      return takeChange(changes, { key, index, isRemoval, seq })
+    }
+    case 'watch.began':
+      return beginWatch(changes, event, seq)
+    case 'watch.refused': {
+      const { from, index } = event
+      if (from <= index - HISTORY_CAPACITY) return undefined
+      return { text: `changes from ${from} on are refused at ${index}`, causes: [seq] }
+    }
+    case 'watch.told':
+      return takeTold(changes, event.told, seq)
+    case 'watch.ended':
+      changes.watches.delete(event.watch)
+      return undefined
+    default:
+      return undefined
+  }
+}
+
+function takeChange(changes: Changes, change: Change): Breach | undefined {
+  const breach = findOwed(changes)
+  changes.last = change.index
+  if (change.index === changes.renewal) return breach
+  changes.recent[changes.count % HISTORY_CAPACITY] = change
+  changes.count += 1
+  let wrong = breach
+  for (const [id, watch] of changes.watches) {
+    const outcome = judgeChange(watch, change)
+    if (outcome === 'fulfilled') changes.watches.delete(id)
+    if (outcome !== 'unasked') continue
+    changes.watches.delete(id)
+    wrong ??= sayUnasked(watch, change.index, change.seq)
+  }
+  return wrong
+}
+
+/** Everybody who is owed a change has been told by now. */
+function findOwed({ watches }: Changes): Breach | undefined {
+  for (const [id, { key, owed, seq }] of watches) {
+    if (owed.length === 0) continue
+    watches.delete(id)
+    const [first] = owed
+    const text = `who waits for ${key} was not told of change ${first?.index} of ${first?.key}`
+    return { text, causes: [seq, first?.seq ?? 0] }
+  }
+  return undefined
+}
+
+function takeTold(
+  changes: Changes,
+  told: readonly { readonly watch: number; readonly index: number }[],
+  seq: number,
+): Breach | undefined {
+  let wrong: Breach | undefined
+  for (const { watch: id, index } of told) {
+    const watch = changes.watches.get(id)
+    if (watch === undefined) continue
+    if (watch.owed[0]?.index === index) {
+      watch.owed.shift()
+      if (!watch.isStream) changes.watches.delete(id)
+    } else if (index > changes.last) {
+      // Keys that expire together are told together, and then announced one by one.
+      watch.ahead.push(index)
+    } else {
+      changes.watches.delete(id)
+      wrong ??= sayUnasked(watch, index, seq)
+    }
+  }
+  return wrong ?? findOwed(changes)
+}
+
+function sayUnasked({ key, seq }: Watch, index: number, at: number): Breach {
+  const text = `who waits for ${key} was told of change ${index}, out of turn or for nothing`
+  return { text, causes: [seq, at] }
+}
+
+function beginWatch(changes: Changes, began: WatchBegan, seq: number): Breach | undefined {
+  const { watch, key, answer, from } = began
+  if (answer === null) changes.watches.set(watch, { ...began, seq, owed: [], ahead: [] })
+  const missed = changes.recent.find(
+    (change) =>
+      change.index >= from && change.index < (answer ?? Infinity) && isOfInterest(began, change),
+  )
+  if (missed === undefined) return undefined
+  const text = `who asks for ${key} from ${from} on is not told of change ${missed.index}`
+  return { text, causes: [missed.seq, seq] }
+}

@@ -1,0 +1,73 @@
+import type { SimTime } from '../../../base/time.ts'
+import type { Recorded } from '../../../world/trace/event.ts'
+import type { Violation } from '../../invariants/invariant.ts'
+import type { Turn } from './key-events.ts'
+
+/** A broken rule, and how it came to this. */
+export interface Breach {
+  readonly seq: number
+  readonly t: SimTime
+  /** Name of the invariant. */
+  readonly rule: string
+  /** A whole sentence. */
+  readonly claim: string
+  /** The same in some five words. */
+  readonly short: string
+  /** Machines that break it. */
+  readonly machines: readonly string[]
+  /** The turning points that led there, in order; the last one shows it. */
+  readonly causes: readonly { readonly t: SimTime; readonly say: string }[]
+}
+
+const MOST_CAUSES = 8
+
+/** The first breach of each rule, in order. */
+export function breachesOf(
+  violations: readonly Violation[],
+  events: readonly Recorded[],
+  turns: readonly Turn[],
+): readonly Breach[] {
+  const bySeq = new Map(events.map((recorded) => [recorded.seq, recorded]))
+  const seen = new Set<string>()
+  return violations.flatMap(({ invariant, claim, at, seq, causes }) => {
+    if (seen.has(invariant)) return []
+    seen.add(invariant)
+    const shown = causes.flatMap((cause) => bySeq.get(cause) ?? [])
+    const machines = [...new Set(shown.flatMap(({ machine }) => machine ?? []))]
+    const involved = turns.filter((turn) => turn.seq <= seq && turn.tells !== 'step')
+    return [
+      {
+        seq,
+        t: at,
+        rule: invariant,
+        // Names of clusters mean nothing to whoever watches.
+        claim: claim.replaceAll(/ of cluster \S+@\d+| \(alive[^)]*\)/g, ''),
+        short: shorten(invariant, shown),
+        machines,
+        causes: involved.slice(-MOST_CAUSES).map(({ t, say }) => ({ t, say })),
+      },
+    ]
+  })
+}
+
+/** What is wrong, by rule. */
+const SHORT: Readonly<Record<string, string>> = {
+  'logs-match': 'two logs that differ',
+  'committed-entries-stay': 'a stored entry is gone',
+  'one-founder-per-token': 'two founders under one token',
+  'one-cluster-per-token': 'two clusters under one token',
+  'exactly-size-members': 'not as many members as wanted',
+  'membership-agrees': 'members know different members',
+  'applied-state-agrees': 'two members with different data',
+  'indexes-increase': 'an index goes back',
+  'ttl-never-early': 'a key ends too early',
+  'watch-events-complete': 'a watch misses a change',
+}
+
+function shorten(rule: string, shown: readonly Recorded[]): string {
+  if (rule === 'one-leader-per-term') {
+    const led = shown.flatMap(({ event }) => (event.kind === 'raft.became-leader' ? [event] : []))
+    return `two leaders in term ${led.at(-1)?.term ?? ''}`.trim()
+  }
+  return SHORT[rule] ?? rule.replaceAll('-', ' ')
+}

@@ -1,0 +1,158 @@
+import type { AuthRefusal } from '../auth/store.ts'
+import type { LeaseRefusal } from '../lease/lessor.ts'
+import type { KeyRefusal } from '../mvcc/response.ts'
+
+/** Why a call fails that no core refuses. */
+type MemberRefusal =
+  | 'no-space'
+  | 'corrupt'
+  | 'request-too-large'
+  | 'invalid-token'
+  | 'bad-member-urls'
+  | 'no-leader'
+  | 'leader-changed'
+  | 'not-capable'
+  | 'learner'
+  | 'timed-out'
+  | 'not-leader'
+  | 'bad-transferee'
+  | 'transfer-timed-out'
+  | 'too-many-requests'
+  | 'election-no-leader'
+  | 'election-not-leader'
+  | 'leader-missing'
+
+/** Names of all ways in which a call fails. */
+export type FailureName = KeyRefusal | LeaseRefusal | AuthRefusal | MemberRefusal
+
+/** How a call fails: gRPC's code and the text that clients tell failures by. */
+export interface Failure {
+  readonly code: number
+  readonly text: string
+}
+
+/**
+ * What clients are told, and what the server itself calls it where that differs.
+ *
+ * Source: etcd v3.4.23, api/v3rpc/rpctypes/error.go and api/v3rpc/util.go; spec/etcd-v3.md, 14.
+ */
+const FAILURES: Readonly<Record<FailureName, readonly [number, string, string?]>> = {
+  'key-not-provided': [3, 'etcdserver: key is not provided'],
+  'key-not-found': [3, 'etcdserver: key not found'],
+  'value-provided': [3, 'etcdserver: value is provided'],
+  'lease-provided': [3, 'etcdserver: lease is provided'],
+  'too-many-operations': [3, 'etcdserver: too many operations in txn request'],
+  'duplicate-key': [3, 'etcdserver: duplicate key given in txn request'],
+  compacted: [
+    11,
+    'etcdserver: mvcc: required revision has been compacted',
+    'mvcc: required revision has been compacted',
+  ],
+  'future-revision': [
+    11,
+    'etcdserver: mvcc: required revision is a future revision',
+    'mvcc: required revision is a future revision',
+  ],
+  'lease-not-found': [5, 'etcdserver: requested lease not found', 'lease not found'],
+  'lease-exists': [9, 'etcdserver: lease already exists', 'lease already exists'],
+  'ttl-too-large': [11, 'etcdserver: too large lease TTL', 'too large lease TTL'],
+  'no-space': [8, 'etcdserver: mvcc: database space exceeded', 'etcdserver: no space'],
+  corrupt: [15, 'etcdserver: corrupt cluster'],
+  'request-too-large': [3, 'etcdserver: request is too large'],
+  'invalid-token': [16, 'etcdserver: invalid auth token', 'auth: invalid auth token'],
+  'bad-member-urls': [3, 'etcdserver: given member URLs are invalid'],
+  'no-leader': [14, 'etcdserver: no leader'],
+  'leader-changed': [14, 'etcdserver: leader changed'],
+  'not-capable': [14, 'etcdserver: not capable'],
+  learner: [14, 'etcdserver: rpc not supported for learner'],
+  'timed-out': [14, 'etcdserver: request timed out'],
+  'not-leader': [9, 'etcdserver: not leader'],
+  'bad-transferee': [9, 'etcdserver: bad leader transferee'],
+  'transfer-timed-out': [2, 'etcdserver: request timed out, leader transfer took too long'],
+  'too-many-requests': [2, 'etcdserver: too many requests'],
+  'election-no-leader': [2, 'election: no leader'],
+  'election-not-leader': [2, 'election: not leader'],
+  'leader-missing': [2, '"leader" field must be provided'],
+  'root-user-missing': [
+    9,
+    'etcdserver: root user does not exist',
+    'auth: root user does not exist',
+  ],
+  'root-role-missing': [
+    9,
+    'etcdserver: root user does not have root role',
+    'auth: root user does not have root role',
+  ],
+  'user-exists': [9, 'etcdserver: user name already exists', 'auth: user already exists'],
+  'user-name-empty': [3, 'etcdserver: user name is empty', 'auth: user name is empty'],
+  'user-not-found': [9, 'etcdserver: user name not found', 'auth: user not found'],
+  'role-exists': [9, 'etcdserver: role name already exists', 'auth: role already exists'],
+  'role-name-empty': [3, 'etcdserver: role name is empty', 'auth: role name is empty'],
+  'role-not-found': [9, 'etcdserver: role name not found', 'auth: role not found'],
+  'auth-failed': [
+    3,
+    'etcdserver: authentication failed, invalid user ID or password',
+    'auth: authentication failed, invalid user ID or password',
+  ],
+  'no-password-user': [2, 'auth: authentication failed, password was given for no password user'],
+  'permission-denied': [7, 'etcdserver: permission denied', 'auth: permission denied'],
+  'role-not-granted': [
+    9,
+    'etcdserver: role is not granted to the user',
+    'auth: role is not granted to the user',
+  ],
+  'permission-not-granted': [
+    9,
+    'etcdserver: permission is not granted to the role',
+    'auth: permission is not granted to the role',
+  ],
+  'auth-not-enabled': [
+    9,
+    'etcdserver: authentication is not enabled',
+    'auth: authentication is not enabled',
+  ],
+  'invalid-auth-management': [
+    3,
+    'etcdserver: invalid auth management',
+    'auth: invalid auth management',
+  ],
+  'old-auth-revision': [
+    3,
+    'etcdserver: revision of auth store is old',
+    'auth: revision in header is old',
+  ],
+}
+
+/** What a client is told. */
+export function failureOf(name: FailureName): Failure {
+  const [code, text] = FAILURES[name]
+  return { code, text }
+}
+
+/** What the server itself calls a failure: in its journal, and where it is not translated. */
+export function innerText(name: FailureName): string {
+  const [, text, inner = text] = FAILURES[name]
+  return inner
+}
+
+/** HTTP's status for each of gRPC's codes. Source: grpc-gateway v1.9.5, runtime/errors.go. */
+const STATUSES = [
+  200, 408, 500, 400, 504, 404, 409, 403, 429, 412, 409, 400, 501, 500, 503, 500, 401,
+] as const
+
+/** HTTP's status for a code of gRPC. */
+export function statusOfCode(code: number): number {
+  return STATUSES[code] ?? 500
+}
+
+/** Names of gRPC's codes as Go prints them. */
+const CODE_NAMES = [
+  ...['OK', 'Canceled', 'Unknown', 'InvalidArgument', 'DeadlineExceeded', 'NotFound'],
+  ...['AlreadyExists', 'PermissionDenied', 'ResourceExhausted', 'FailedPrecondition', 'Aborted'],
+  ...['OutOfRange', 'Unimplemented', 'Internal', 'Unavailable', 'DataLoss', 'Unauthenticated'],
+]
+
+/** A failure as a Go program prints the whole error. */
+export function printedFailure({ code, text }: Failure): string {
+  return `rpc error: code = ${CODE_NAMES[code]} desc = ${text}`
+}

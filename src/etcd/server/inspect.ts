@@ -1,0 +1,71 @@
+import { type MemberView, NO_MEMBER } from '../../sim/host/member-view.ts'
+import { placeAfter } from '../mvcc/compaction.ts'
+import { countKeys, keyAt } from '../mvcc/range.ts'
+import { isHidden } from '../v2store/path.ts'
+import { childrenOf, countFiles, lookUp } from '../v2store/read.ts'
+import { storeIndex } from '../v2store/store.ts'
+import { idOf } from './apply/membership.ts'
+import { KEYS_NAMESPACE } from './apply/v2.ts'
+import { sortedMembers } from './member.ts'
+import { digestState } from './raft/apply-entry.ts'
+import type { Etcd34, Server } from './state.ts'
+
+/** Looks into the state of a running etcd 3.4. */
+export function inspectEtcd34({ stage }: Etcd34): MemberView {
+  switch (stage.kind) {
+    case 'booting': {
+      const { config, step } = stage.boot
+      const role = step.kind === 'discovering' ? 'discovering' : 'initialized'
+      return { ...NO_MEMBER, name: config.name, role }
+    }
+    case 'member':
+      return inspectServer(stage.server)
+    case 'proxy':
+      return { ...NO_MEMBER, name: stage.proxy.config.name, role: 'proxy' }
+    case 'ended':
+      return NO_MEMBER
+  }
+}
+
+function inspectServer(server: Server): MemberView {
+  const { raft, store, backend, driver, membership, config, applied } = server
+  const leaderId = idOf(membership, raft.leader)
+  const members = sortedMembers(membership.members.values())
+  return {
+    name: config.name,
+    role: raft.role,
+    isLearner: membership.members.get(server.id)?.isLearner === true,
+    term: raft.term,
+    leader: raft.leader === 0 ? '' : membership.members.get(leaderId)?.name || leaderId,
+    lineage: membership.clusterId,
+    members: members.map(({ name, peerUrls, clientUrls }) => ({
+      name,
+      peerUrl: peerUrls[0] ?? '',
+      clientUrl: clientUrls[0] ?? '',
+    })),
+    commitIndex: raft.log.committed,
+    lastIndex: driver.storage.lastIndex,
+    appliedIndex: applied.index,
+    storeIndex: storeIndex(store),
+    valueOf: (key) => {
+      const node = lookUp(store, KEYS_NAMESPACE + key)
+      return node?.kind === 'file' ? node.value : undefined
+    },
+    childrenOf: (key) =>
+      childrenOf(store, KEYS_NAMESPACE + (key === '/' ? '' : key))
+        .map(({ path }) => path.slice(KEYS_NAMESPACE.length))
+        .filter((path) => !isHidden(path)),
+    keys: () => ({
+      count: countFiles(store, KEYS_NAMESPACE),
+      v3: { count: countKeys(backend.keys), revision: backend.keys.revision },
+      digest: digestState(server),
+    }),
+    holds: (key) => keyAt(backend.keys, key, backend.keys.revision) !== undefined,
+    changes: () =>
+      backend.keys.changes
+        .slice(placeAfter(backend.keys.changes, backend.keys.compacted))
+        .map(({ modRevision: revision, key, value, isDelete }) => {
+          return { revision, key, value: isDelete ? null : value }
+        }),
+  }
+}

@@ -1,0 +1,56 @@
+import type { System } from '../../../sim/host/system.ts'
+import type { RaftConfig, Surroundings } from '../../raft/config.ts'
+import type { Observation } from '../../raft/trace-events.ts'
+import type { Etcd34Rules } from '../bug-hooks.ts'
+import type { Config } from '../options/config.ts'
+
+/** Bytes of entries in one append. Source: etcd v3.4.23, etcdserver/raft.go, maxSizePerMsg. */
+const MOST_BYTES = 1024 * 1024
+/** Appends in flight per peer. Source: the same, maxInflightMsgs. */
+const MOST_IN_FLIGHT = 512
+
+/**
+ * Raft as etcd 3.4 runs it.
+ *
+ * Source: etcd v3.4.23, etcdserver/raft.go, startNode; spec/etcd-v2.md, 14.1.
+ */
+export function raftSettings(config: Config, rules: Etcd34Rules, raftId: number): RaftConfig {
+  return {
+    id: raftId,
+    electionTicks: config.electionTicks,
+    heartbeatTicks: 1,
+    maxSizePerMessage: MOST_BYTES,
+    maxCommittedSizePerReady: 0,
+    maxUncommittedSize: 0,
+    maxInflightMessages: MOST_IN_FLIGHT,
+    maxInflightBytes: 0,
+    applied: 0,
+    checkQuorum: true,
+    preVote: config.isPreVote,
+    readOnly: 'safe',
+    disableProposalForwarding: false,
+    disableConfChangeValidation: false,
+    stepDownOnRemoval: false,
+    asyncStorageWrites: false,
+    rules: rules.raft,
+  }
+}
+
+/**
+ * What Raft sees of its member: chance, and a listener. The system is there only while an input is
+ * handled; what Raft tells is kept until its member reads it.
+ */
+export class RaftSurroundings implements Surroundings {
+  system: System | null = null
+  told: Observation[] = []
+  readonly observe = (observation: Observation): void => {
+    this.told.push(observation)
+  }
+
+  /** Ticks from `electionTicks` to twice as many less one. */
+  drawElectionTimeout(electionTicks: number): number {
+    return (
+      this.system?.draw('election-timeout', electionTicks, 2 * electionTicks - 1) ?? electionTicks
+    )
+  }
+}

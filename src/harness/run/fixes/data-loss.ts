@@ -1,0 +1,39 @@
+import { createSeen, observe } from '../../../analysis/diagnosis/collect-facts.ts'
+import type { PlacedMember } from '../../../world/runtime/view.ts'
+import type { Simulation } from '../simulation.ts'
+
+/** What tells of writes that clients were told of. */
+const TELLING: ReadonlySet<string> = new Set([
+  ...['intervention.applied', 'client.called', 'client.answered', 'etcdctl.ended'],
+])
+
+/** Keys that clients have written and were told of, deleted ones included: `v2 /a`, `v3 /a`. */
+function writtenIn(simulation: Simulation): readonly string[] {
+  const seen = createSeen(simulation.scenario.edition)
+  for (const event of simulation.happened(TELLING)) observe(seen, event)
+  return [...seen.written.keys()]
+}
+
+function isHeldBy({ view }: PlacedMember, key: string): boolean {
+  const path = key.slice('v2 '.length)
+  if (key.startsWith('v2')) return view.valueOf(path) !== undefined
+  // Keys of version 3 need no slash in front, and are noted with one.
+  return view.holds?.(path) === true || view.holds?.(path.slice(1)) === true
+}
+
+/**
+ * A key that some member had before a cure and that no member with a leader has after it; undefined when all are
+ * still there. What would be gone by then anyhow, such as a key with a lifetime, is not lost.
+ */
+export function lostKey(before: Simulation, after: Simulation): string | undefined {
+  const had = before.members()
+  const has = after.members().filter(({ view }) => view.leader !== '')
+  const gone = writtenIn(before).filter(
+    (key) => had.some((one) => isHeldBy(one, key)) && !has.some((one) => isHeldBy(one, key)),
+  )
+  if (gone.length === 0) return undefined
+  const untouched = before.fork()
+  untouched.runUntil(after.now)
+  const still = untouched.members()
+  return gone.find((key) => still.some((one) => isHeldBy(one, key)))?.slice('v2 '.length)
+}

@@ -1,0 +1,173 @@
+import type { Micros } from '../../base/time.ts'
+
+const FOLDER = '/usr/lib/systemd/system'
+
+/**
+ * Unit files that come with the operating system, by path; in our own words, with what matters for a
+ * simulation.
+ *
+ * Source: spec/machine-config.md, section 6 (CoreOS until 2017, Flatcar since 2021).
+ */
+export const SHIPPED_UNITS: ReadonlyMap<string, string> = new Map([
+  [
+    `${FOLDER}/etcd.service`,
+    `[Unit]
+Description=etcd
+Conflicts=etcd2.service
+[Service]
+User=etcd
+PermissionsStartOnly=true
+Environment=ETCD_DATA_DIR=/var/lib/etcd
+Environment=ETCD_NAME=%m
+ExecStart=/usr/bin/etcd
+Restart=always
+RestartSec=10s
+LimitNOFILE=40000
+`,
+  ],
+  [
+    `${FOLDER}/etcd2.service`,
+    `[Unit]
+Description=etcd2
+Conflicts=etcd.service
+[Service]
+Type=notify
+User=etcd
+Environment=ETCD_DATA_DIR=/var/lib/etcd2
+Environment=ETCD_NAME=%m
+ExecStart=/usr/bin/etcd2
+Restart=always
+RestartSec=10s
+LimitNOFILE=40000
+TimeoutStartSec=0
+[Install]
+WantedBy=multi-user.target
+`,
+  ],
+  [
+    `${FOLDER}/fleet.service`,
+    `[Unit]
+Description=fleet daemon
+After=etcd.service
+After=etcd2.service
+[Service]
+ExecStart=/usr/bin/fleetd
+Restart=always
+RestartSec=10s
+`,
+  ],
+  [
+    `${FOLDER}/locksmithd.service`,
+    `[Unit]
+Description=Cluster reboot manager
+[Service]
+ExecStart=/usr/lib/locksmith/locksmithd
+Restart=always
+RestartSec=10s
+`,
+  ],
+  [
+    `${FOLDER}/update-engine.service`,
+    `[Unit]
+Description=Update Engine
+[Service]
+ExecStart=/usr/sbin/update_engine -foreground -logtostderr
+Restart=always
+RestartSec=30
+`,
+  ],
+  [
+    `${FOLDER}/etcd-member.service`,
+    `[Unit]
+Description=etcd (System Application Container)
+Conflicts=etcd.service
+Conflicts=etcd2.service
+Wants=network-online.target
+After=network-online.target
+[Service]
+Type=notify
+NotifyAccess=all
+Restart=always
+RestartSec=10s
+TimeoutStartSec=0
+LimitNOFILE=40000
+Environment=ETCD_IMAGE_URL=quay.io/coreos/etcd
+Environment=ETCD_IMAGE_TAG=v3.5.0
+Environment=ETCD_NAME=%m
+Environment=ETCD_USER=etcd
+Environment=ETCD_DATA_DIR=/var/lib/etcd
+Environment=ETCD_SSL_DIR=/etc/ssl/certs
+ExecStart=/usr/lib/flatcar/etcd-wrapper $ETCD_OPTS
+ExecStop=/usr/bin/docker stop etcd-member
+[Install]
+WantedBy=multi-user.target
+`,
+  ],
+  [
+    `${FOLDER}/coreos-metadata.service`,
+    `[Unit]
+Description=Flatcar Metadata Agent
+${conditionLines(['ec2', 'azure', 'digitalocean', 'gce', 'openstack'], ['flatcar', 'coreos'])}
+${conditionLines(['oraclecloud', 'scaleway', 'hetzner', 'kubevirt', 'akamai', 'proxmoxve'], ['flatcar'])}
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+Restart=on-failure
+RestartSec=10
+ExecStart=/usr/bin/coreos-metadata --cmdline --attributes=/run/metadata/flatcar
+`,
+  ],
+  // These do nothing for a cluster, but other units and user-data name them.
+  ...`docker early-docker containerd flanneld sshd ntpd rpcbind rpc-statd iscsid systemd-networkd
+    systemd-resolved systemd-timesyncd systemd-sysctl systemd-modules-load systemd-journald`
+    .split(/\s+/)
+    .map((name): [string, string] => [
+      `${FOLDER}/${name}.service`,
+      `[Service]\nExecStart=/usr/bin/${name}\n`,
+    ]),
+  cloudinitUnit('oem-cloudinit', 'Cloudinit from platform metadata'),
+  // Some providers have both, which would otherwise write over each other; all else starts together.
+  cloudinitUnit(
+    'user-configdrive',
+    'Load cloud-config from /media/configdrive\nAfter=oem-cloudinit.service',
+  ),
+  cloudinitUnit('user-cloudinit@', 'Load cloud-config from %f'),
+  cloudinitUnit(
+    'user-cloudinit-proc-cmdline',
+    'Load cloud-config from url defined in /proc/cmdline',
+  ),
+])
+
+/**
+ * What images shipped until April 2015 only: fleet.service wanted etcd.service, so that it was enough
+ * to start fleet.
+ *
+ * @param nowUs Wall clock of the machine, whose image is as old as its time.
+ *
+ * Source: coreos-overlay, app-admin/fleet, files/fleet.service.
+ */
+export function unitsOfTheTime(nowUs: Micros): readonly (readonly [string, string])[] {
+  if (nowUs >= APRIL_2015) return []
+  return [[`${FOLDER}/fleet.service.d/10-etcd.conf`, '[Unit]\nWants=etcd.service\n']]
+}
+
+const APRIL_2015: Micros = 1_427_846_400_000_000
+
+/** Departure: the journal has no line of systemd about these units unless they fail. */
+function cloudinitUnit(name: string, description: string): readonly [string, string] {
+  const unit = `[Unit]\nDescription=${description}\n`
+  const service =
+    '[Service]\nType=oneshot\nRemainAfterExit=yes\nTimeoutSec=10min\nLogLevelMax=notice\n'
+  return [`${FOLDER}/${name}.service`, `${unit}${service}ExecStart=/usr/bin/coreos-cloudinit\n`]
+}
+
+/**
+ * Any of the platforms will do, under any of the names that its identity has on the kernel command
+ * line.
+ */
+function conditionLines(platforms: readonly string[], names: readonly string[]): string {
+  return platforms
+    .flatMap((platform) => names.map((name) => `${name}.oem.id=${platform}`))
+    .map((condition) => `ConditionKernelCommandLine=|${condition}`)
+    .join('\n')
+}

@@ -1,0 +1,18 @@
+import type { Ballot } from '../../etcd/raft/rules.ts'
+import type { BugSwitch } from '../runtime/bug-hooks.ts'
+
+/** Source: Raft paper, section 5.4.1. */
+export const SHORT_LOG_ELECTED: BugSwitch = {
+  name: 'short-log-elected',
+  replaces: 'raft.grantsVote',
+  plant: (rules) => ({
+    ...rules,
+    raft: { ...rules.raft, grantsVote: grantsToAnybody },
+  }),
+  story:
+    'A voter does not compare logs. A candidate without the last committed entries can win, ' +
+    'and drops them everywhere.',
+}
+
+const grantsToAnybody = ({ from, ownVote, leader, isFuturePreVote }: Ballot): boolean =>
+  ownVote === from || (ownVote === 0 && leader === 0) || isFuturePreVote

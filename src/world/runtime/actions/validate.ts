@@ -1,0 +1,111 @@
+import { type Mistake, refuse, SimError } from '../../../base/errors.ts'
+import { parseUrl } from '../../../base/go/url.ts'
+import { nearestName } from '../../../base/text/suggest.ts'
+import { days, NEVER } from '../../../base/time.ts'
+import type { Intervention } from '../action.ts'
+import type { Core } from '../core.ts'
+import { hostsOf } from './registry.ts'
+
+/**
+ * Refuses what names no host or no program, and numbers that mean nothing, before anything is done.
+ *
+ * @throws {SimError} WORLD_UNKNOWN_HOST, WORLD_UNKNOWN_PROGRAM, WORLD_BAD_URL, WORLD_BAD_NUMBER.
+ */
+export function checkIntervention(core: Core, does: Intervention): void {
+  for (const name of hostsOf(does)) {
+    if (name !== '*' && !core.hostNumbers.has(name)) refuseHost(core, name, does.kind)
+  }
+  if (does.kind === 'start') checkProgram(core, does)
+  const url = urlIn(does)
+  if (url !== undefined && parseUrl(url).kind !== 'url') {
+    refuse({
+      code: 'WORLD_BAD_URL',
+      what: `"${url}" is not a URL.`,
+      remedy: 'Write it as http://10.10.10.1:4001/v2/keys/a.',
+    })
+  }
+  checkNumbers(does)
+}
+
+type Start = Extract<Intervention, { readonly kind: 'start' }>
+
+function checkProgram(core: Core, { machine, program }: Start): void {
+  if (core.programs.find(program, core.machineNamed(machine).edition) !== undefined) return
+  refuse({
+    code: 'WORLD_UNKNOWN_PROGRAM',
+    what: `No program is called "${program}".`,
+    remedy: 'Start "etcd".',
+  })
+}
+
+function urlIn(does: Intervention): string | undefined {
+  if (does.kind === 'member') return does.endpoint
+  return does.kind === 'request' ? does.url : undefined
+}
+
+/** Host names that a message lists: a fleet has thousands. */
+const MOST_LISTED = 12
+
+/** Says that no host has a name that `where` gives. */
+export function refuseHost(core: Core, name: string, where: string): never {
+  const known = [...core.hostNumbers.keys()]
+  const close = nearestName(name, known)
+  const listed = known.slice(0, MOST_LISTED).join(', ')
+  const more = known.length > MOST_LISTED ? ', ...' : ''
+  return refuse({
+    code: 'WORLD_UNKNOWN_HOST',
+    what: `No host is called "${name}" (in ${where}).`,
+    remedy: `${close === undefined ? '' : `Did you mean "${close}"? `}Use one of ${listed}${more}.`,
+  })
+}
+
+/** What a number can be, with an example. */
+interface Range {
+  readonly least: number
+  readonly most: number
+  readonly example: string
+}
+
+/** A hundred years: beyond, dates have no whole microseconds. */
+const LONGEST = days(36_500)
+const SPAN: Range = { least: 0, most: LONGEST, example: 'ms(50)' }
+const LIMIT: Range = { least: 0, most: NEVER, example: 'seconds(5)' }
+
+/** By field. */
+const RANGES: ReadonlyMap<string, Range> = new Map([
+  ['lastsUs', { ...SPAN, example: 'seconds(5), or leave it out' }],
+  ['byUs', SPAN],
+  ['timeoutUs', LIMIT],
+  ['connectTimeoutUs', LIMIT],
+  ['perMillion', { least: 0, most: 1_000_000, example: '50_000 for 5 %' }],
+  ['driftPpm', { least: -100_000, most: 100_000, example: '200' }],
+  ['port', { least: 1, most: 65_535, example: '2380' }],
+  ['nth', { least: 1, most: 2 ** 31 - 1, example: '1' }],
+])
+
+function checkNumbers(does: Intervention): void {
+  const mistakes: Mistake[] = []
+  collectMistakes(does.kind, does, mistakes)
+  if (mistakes.length > 0) throw new SimError(mistakes)
+}
+
+function collectMistakes(kind: Intervention['kind'], fields: object, mistakes: Mistake[]): void {
+  for (const field in fields) {
+    const value = (fields as Readonly<Record<string, unknown>>)[field]
+    if (field === 'effect' && typeof value === 'object' && value !== null) {
+      collectMistakes(kind, value, mistakes)
+    }
+    if (typeof value !== 'number') continue
+    const range = RANGES.get(field)
+    if (range === undefined) continue
+    // Only a clock goes back.
+    const least = kind === 'skew' && field === 'byUs' ? -LONGEST : range.least
+    const isWhole = Number.isInteger(value) || value === NEVER
+    if (isWhole && value >= least && value <= range.most) continue
+    mistakes.push({
+      code: 'WORLD_BAD_NUMBER',
+      what: `"${field}" of ${kind} is ${value}: no whole number from ${least} to ${range.most}.`,
+      remedy: `Write one, such as ${range.example}.`,
+    })
+  }
+}

@@ -1,0 +1,49 @@
+import { describe, expect, test } from 'vitest'
+import { seconds } from '../../../src/base/time.ts'
+import type { DiscoveryService } from '../../../src/world/runtime/config.ts'
+import { createService } from './service-world.ts'
+
+const TOKEN = '6a28e078895c5ec737174db2419bb2f3'
+const PUBLIC = `http://10.10.10.200/${TOKEN}`
+const OWN = `http://10.10.10.200:2379/v2/keys/mine/${TOKEN}`
+
+const SERVICES: readonly [string, DiscoveryService, string][] = [
+  ['the public service of 2014', { kind: 'public-2014' }, PUBLIC],
+  ['the public service of 2019', { kind: 'public-2019' }, PUBLIC],
+  ['a plain etcd', { kind: 'registry', port: 2379, directory: '/mine' }, OWN],
+]
+
+describe.each(SERVICES)('with %s', (_, service, url) => {
+  test.each([1, 3] as const)(
+    'on %i machines two of three found a cluster, the third is refused',
+    (members) => {
+      const { world, ask, events } = createService(service, { tokens: [TOKEN], size: 2, members })
+      for (const number of [1, 2, 3]) {
+        const own = `http://10.10.10.${number}`
+        world.apply({
+          kind: 'start',
+          machine: `m${number}`,
+          program: 'etcd',
+          env: {},
+          args: [
+            `--name=m${number}`,
+            '--enable-v2=true',
+            `--discovery=${url}`,
+            '--discovery-fallback=exit',
+            `--initial-advertise-peer-urls=${own}:2380`,
+            `--listen-peer-urls=${own}:2380`,
+            `--advertise-client-urls=${own}:2379`,
+            `--listen-client-urls=${own}:2379`,
+          ],
+        })
+        world.runUntil(world.now + seconds(3))
+      }
+      const listed = JSON.parse(ask('GET', 'http://10.10.10.1:2379/v2/members').body)
+
+      expect(listed.members.map(({ name }: { name: string }) => name).sort()).toEqual(['m1', 'm2'])
+      expect(events.filter(({ kind }) => kind === 'discovery.refused')).toEqual([
+        { kind: 'discovery.refused', token: TOKEN, reason: 'cluster-full' },
+      ])
+    },
+  )
+})

@@ -1,0 +1,63 @@
+import { expect, test } from 'vitest'
+import { seconds } from '../../../src/base/time.ts'
+import type { Simulation } from '../../../src/harness/run/simulation.ts'
+import { startMembers } from '../server/api/v3-world.ts'
+
+/** Runs `etcdctl lease ...` against the only member. */
+function lease(run: Simulation, id: string, ...args: readonly string[]): void {
+  const at = { via: 'operator', endpoints: ['10.0.0.1:2379'], input: '', limitUs: null }
+  run.apply({ kind: 'etcdctl', id, args: ['lease', ...args], ...at })
+}
+
+/** Keeps a lease alive; what is printed comes with the seconds since the line before. */
+function keepAlive(run: Simulation, ttl: number): readonly string[] {
+  const printed: string[] = []
+  let id = ''
+  run.on('etcdctl.ended', ({ event }) => {
+    if (event.id === 'grant') [, id = ''] = event.output.split(' ')
+    else printed.push(`${event.output.trim().split('\n').at(-1)} exit ${event.code}`)
+  })
+  lease(run, 'grant', 'grant', String(ttl))
+  run.runUntil(run.now + seconds(1))
+  let last = run.now
+  run.on('etcdctl.printed', ({ t, event }) => {
+    printed.push(`${((t - last) / 1_000_000).toFixed(1)} ${event.text.trim()}`.replace(id, 'ID'))
+    last = t
+  })
+  lease(run, 'keep', 'keep-alive', id)
+  return printed
+}
+
+/** Recorded with etcdctl 3.4.23. */
+test('a lease is renewed at the first half second behind a third of its time', () => {
+  const run = startMembers(1)
+  const printed = keepAlive(run, 10)
+  run.runUntil(run.now + seconds(12))
+
+  expect(printed.slice(1)).toEqual(Array(3).fill('3.5 lease ID keepalived with TTL(10)'))
+})
+
+test('whoever hears nothing for the time of its lease gives it up', () => {
+  const run = startMembers(1)
+  const printed = keepAlive(run, 6)
+  run.runUntil(run.now + seconds(3))
+  const before = run.now
+  run.apply({ kind: 'crash', machine: 'm1', disk: 'kept' })
+  run.runUntil(() => printed.at(-1)?.includes('exit') === true)
+
+  expect(printed.at(-1)).toMatch(/^lease \w+ expired or revoked\. exit 0$/)
+  expect(Math.round((run.now - before) / 1_000_000)).toBeLessThanOrEqual(6)
+})
+
+test('whoever never gets an answer gives up after three seconds', () => {
+  const run = startMembers(1)
+  run.apply({ kind: 'crash', machine: 'm1', disk: 'kept' })
+  const before = run.now
+  const codes: number[] = []
+  run.on('etcdctl.ended', ({ event }) => codes.push(event.code))
+  lease(run, 'keep', 'keep-alive', '1234')
+  run.runUntil(() => codes.length > 0)
+
+  expect(codes).toEqual([0])
+  expect(Math.round((run.now - before) / 1_000_000)).toBe(3)
+})

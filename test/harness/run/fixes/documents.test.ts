@@ -1,0 +1,139 @@
+import { expect, test } from 'vitest'
+import { scenario } from '../../../../src/index.ts'
+import { told as toldOf, WORKS } from './clusters.ts'
+
+const OLD = 'https://discovery.etcd.io/506f6c1bc729377252232a0121247119'
+const NEW = 'https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3'
+
+const cloudConfig = (etcd: readonly string[], unit = 'name: etcd.service') => `#cloud-config
+coreos:
+  etcd:
+${etcd.map((line) => `    ${line}`).join('\n')}
+  units:
+    - ${unit}
+      command: start
+`
+const GOOD = [`discovery: ${OLD}`, 'addr: $private_ipv4:4001', 'peer-addr: $private_ipv4:7001']
+
+const butane = (
+  flags: readonly string[],
+  enabled = 'enabled: true',
+  service = '',
+) => `variant: flatcar
+version: 1.0.0
+systemd:
+  units:
+    - name: etcd-member.service
+      ${enabled}
+      dropins:
+        - name: 20-etcd-member.conf
+          contents: |
+            [Service]
+            ${service}
+            ExecStart=
+            ExecStart=/usr/lib/flatcar/etcd-wrapper ${flags.join(' ')}
+`
+const PEERS = [
+  '--listen-peer-urls=http://0.0.0.0:2380',
+  '--initial-advertise-peer-urls=http://10.10.10.1:2380',
+]
+
+/** Machines with these documents: what is told of them, a line for each trouble. */
+function told(edition: '0.4' | '3.4', documents: readonly string[], size = 1): readonly string[] {
+  const built = scenario({
+    title: 'Documents',
+    edition,
+    seed: '1',
+    discovery: edition === '0.4' ? { url: OLD } : { url: NEW, size },
+    machines: documents.map((text, place) => ({
+      name: `m${place + 1}`,
+      'private-ipv4': `10.10.10.${place + 1}`,
+      boots: `${place * 4}s`,
+      'user-data': text,
+    })),
+    ends: '40s',
+  })
+  return toldOf(built)
+}
+
+test.each([
+  ['nothing starts etcd', 'flawed-document', [cloudConfig(GOOD, 'name: docker.service')]],
+  [
+    'an address has a scheme',
+    'flawed-document',
+    [cloudConfig(['addr: http://$private_ipv4:4001'])],
+  ],
+  ['an address has no port', 'flawed-document', [cloudConfig(['addr: $private_ipv4'])]],
+  [
+    'the provider has no such address',
+    'no-private-address',
+    [cloudConfig([...GOOD.slice(0, 1), 'addr: $public_ipv4:4001'])],
+  ],
+])('cloud-config: %s', (_, cause, documents) => {
+  expect(told('0.4', documents)).toEqual([`${cause} m1: ${WORKS}`])
+})
+
+test('cloud-configs that keep machines apart: no token, one name, a misspelt token, a loopback address', () => {
+  const [, ...addresses] = GOOD
+  const wrong = GOOD.map((line) => line.replace('7119', '7191'))
+  const twice = (lines: readonly string[]) => told('0.4', [cloudConfig(lines), cloudConfig(lines)])
+
+  expect(twice(addresses)).toEqual([`flawed-document m2: ${WORKS}`])
+  expect(twice(['name: node', ...GOOD])).toEqual([`duplicate-name m2: ${WORKS}`])
+  expect(twice(GOOD.slice(0, 1))).toEqual([`unreachable-peer-address m1+m2: ${WORKS}`])
+  expect(told('0.4', [cloudConfig(GOOD), cloudConfig(wrong)])).toEqual([
+    `misspelt-token m2: ${WORKS}`,
+  ])
+  expect(twice(GOOD)).toEqual([])
+})
+
+test.each([
+  [
+    'nothing enables the unit',
+    'flawed-document',
+    butane([...PEERS, `--discovery=${NEW}`], 'mask: false'),
+  ],
+  [
+    'a flag and a variable say the same',
+    'flawed-document',
+    butane([...PEERS, `--discovery=${NEW}`, '--data-dir=/srv/etcd']),
+  ],
+  [
+    'nobody writes the file with the addresses',
+    'missing-file',
+    butane([...PEERS, `--discovery=${NEW}`], undefined, 'EnvironmentFile=/run/metadata/flatcar'),
+  ],
+  [
+    'the address is foreign',
+    'foreign-address',
+    butane(['--listen-peer-urls=http://203.0.113.7:2380']),
+  ],
+  ['the token is unknown', 'unknown-token', butane([...PEERS, `--discovery=${OLD}`])],
+  [
+    'the token is misspelt',
+    'misspelt-token',
+    butane([...PEERS, `--discovery=${NEW.replace('b2f3', 'b2f4')}`]),
+  ],
+  [
+    'nobody says what the addresses are',
+    'empty-address',
+    butane([`--listen-peer-urls=http://\${COREOS_EC2_IPV4_LOCAL}:2380`, `--discovery=${NEW}`]),
+  ],
+  [
+    'a flag is misspelt',
+    'unknown-flag',
+    butane([...PEERS, `--discovery=${NEW}`, '--listen-client-url=http://0.0.0.0:2379']).replace(
+      '--listen-client-url=',
+      '--advertise-client-urls=http://10.10.10.1:2379 $&',
+    ),
+  ],
+  ['the token wants two more', 'incomplete-cluster', butane([...PEERS, `--discovery=${NEW}`]), 3],
+])('Butane: %s', (_, cause, document, size = 1) => {
+  expect(told('3.4', [document], size)).toEqual([`${cause} m1: ${WORKS}`])
+})
+
+test('a program that is not simulated is told as such', () => {
+  const document = butane([]).replace(/\/usr\/lib.*/, '/usr/bin/python3 /opt/etcd.py')
+
+  expect(told('3.4', [document])).toEqual(['not-simulated m1: not tried'])
+})

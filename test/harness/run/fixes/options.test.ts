@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest'
+import { withOptions } from '../../../../src/harness/run/fixes/options.ts'
+
+const CLOUD_CONFIG = `coreos:
+  etcd2:
+    name: node
+    listen_peer_urls: http://10.10.10.1:2380
+  units:
+    - name: etcd2.service
+`
+
+test('settings are changed where they stand, taken away, and added where they are missing', () => {
+  const flags = { name: null, 'listen-peer-urls': 'http://0.0.0.0:2380', debug: 'true' }
+
+  expect(withOptions(CLOUD_CONFIG, flags)).toBe(`coreos:
+  etcd2:
+    debug: true
+    listen_peer_urls: http://0.0.0.0:2380
+  units:
+    - name: etcd2.service
+`)
+})
+
+test('so are flags and variables of a unit', () => {
+  const unit =
+    'Environment="ETCD_NAME=a" ETCD_DEBUG=1\nExecStart=/bin/etcd-wrapper --name=a --debug=true\n'
+
+  expect(withOptions(unit, { name: 'b', debug: null, proxy: 'on' })).toBe(
+    'Environment="ETCD_NAME=b" ETCDCTL_API=2\nExecStart=/bin/etcd-wrapper --proxy=on --name=b\n',
+  )
+})

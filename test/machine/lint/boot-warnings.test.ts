@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest'
+import { documentFlaws } from '../../../src/machine/lint/boot-warnings.ts'
+
+const GOOD = `#cloud-config
+coreos:
+  etcd:
+    discovery: https://discovery.etcd.io/506f6c1bc729377252232a0121247119
+    addr: $private_ipv4:4001
+    peer-addr: 10.0.0.1:7001
+  units:
+    - name: etcd.service
+      command: start
+`
+
+const found = (userData: string) =>
+  documentFlaws('ec2-metadata-service', userData).map(({ code, line, variable }) => [
+    code,
+    line,
+    variable,
+  ])
+
+test('a document that says what is meant has flaws only where its addresses are missing', () => {
+  expect(found(GOOD)).toEqual([['CLOUD_CONFIG_EMPTY_ADDRESS', 5, 'private_ipv4']])
+  expect(found(GOOD.replace('private', 'public'))).toEqual([
+    ['CLOUD_CONFIG_EMPTY_ADDRESS', 5, 'public_ipv4'],
+  ])
+  expect(found(GOOD.replace('$private_ipv4', '10.0.0.1'))).toEqual([])
+})
+
+test('a key that is left out is a flaw with its line, in a Butane document, too', () => {
+  const butane = 'variant: flatcar\nversion: 1.0.0\nsystemd:\n  unit: []\n'
+
+  expect(found(GOOD.replace('addr: $private_ipv4:4001', 'adr: 10.0.0.1:4001'))).toEqual([
+    ['CLOUD_CONFIG_LOOPBACK_ADDRESS', 4, null],
+    ['CLOUD_CONFIG_UNKNOWN_KEY', 5, null],
+  ])
+  expect(found(butane)).toEqual([['BUTANE_UNKNOWN_KEY', 4, null]])
+})

@@ -1,0 +1,277 @@
+import { describe, expect, test } from 'vitest'
+import { expandCommand } from '../../../src/machine/systemd/commands.ts'
+import { parseEnvironmentFile } from '../../../src/machine/systemd/environment-file.ts'
+import { enableUnit, loadUnit } from '../../../src/machine/systemd/unit.ts'
+import { expandWord, parseSpan, splitWords } from '../../../src/machine/systemd/words.ts'
+import { MACHINE } from '../cloudinit/seed.ts'
+
+const load = (name: string, files: Readonly<Record<string, string>>) =>
+  loadUnit(name, new Map(Object.entries(files)), MACHINE)
+
+/** What a unit runs first, with its variables filled in. */
+function commandOf(unit: ReturnType<typeof load>, files: Readonly<Record<string, string>> = {}) {
+  const [line] = unit?.commands ?? []
+  return unit && line && expandCommand(line, unit, new Map(Object.entries(files)))
+}
+
+describe('finding (spec 8.1)', () => {
+  test('a file in /etc stands before one in /run and before the shipped one', () => {
+    const files = {
+      '/run/systemd/system/etcd.service': '[Service]\nExecStart=/run/etcd\n',
+      '/etc/systemd/system/etcd.service': '[Service]\nExecStart=/opt/my-etcd\n',
+    }
+
+    expect(load('etcd.service', files)?.commands[0]?.program).toBe('my-etcd')
+  })
+
+  test('drop-ins of all folders apply by file name', () => {
+    const files = {
+      '/run/systemd/system/etcd.service.d/20-cloudinit.conf': '[Service]\nEnvironment="A=1" B=1\n',
+      '/etc/systemd/system/etcd.service.d/30-later.conf':
+        '[Service]\nEnvironment=A=2\nRestartSec=1min\n',
+      '/etc/systemd/system/etcd.service.d/override': '[Service]\nEnvironment=A=3\n',
+    }
+
+    const unit = load('etcd.service', files)
+
+    expect(unit?.environment.get('A')).toBe('2')
+    expect(unit?.environment.get('B')).toBe('1')
+    expect(unit?.restartSecUs).toBe(60_000_000)
+  })
+
+  test('an unknown name is not found, and an empty file masks', () => {
+    expect(load('nothing.service', {})).toBeUndefined()
+    expect(load('etcd', {})).toBeUndefined()
+    expect(load('etcd.service', { '/etc/systemd/system/etcd.service': '' })?.refusal).toBe(
+      'Unit etcd.service is masked.',
+    )
+  })
+
+  test('the shipped fleet runs fleetd and is restarted after ten seconds', () => {
+    expect(load('fleet.service', {})).toMatchObject({
+      commands: [{ path: '/usr/bin/fleetd', program: 'fleetd', words: [], mayFail: false }],
+      description: 'fleet daemon',
+      restart: 'always',
+      restartSecUs: 10_000_000,
+      refusal: null,
+    })
+  })
+})
+
+describe('reading (spec 8.1, 8.2)', () => {
+  const path = '/etc/systemd/system/x.service'
+  const service = (text: string) => load('x.service', { [path]: text })
+
+  test('lines that are not understood are named and left out', () => {
+    const unit = service('A=1\n[Etcd]\nB=2\n[Service]\nExecStart=/bin/x\n--flag=1\nword\n')
+
+    expect(unit?.warnings).toEqual([
+      `${path}:1: Assignment outside of section. Ignoring.`,
+      `${path}:2: Unknown section 'Etcd'. Ignoring.`,
+      `${path}:6: Unknown key '--flag' in section [Service], ignoring.`,
+      `${path}:7: Missing '=', ignoring line.`,
+    ])
+  })
+
+  test('a command goes on behind a backslash, past comments', () => {
+    const unit = service(
+      '[Service]\nExecStart=/bin/x \\\n# note\n  --a="b c" \\\n  $MORE $' +
+        '{ONE}\nEnvironment="MORE=d e" ONE=f\n',
+    )
+
+    expect(commandOf(unit)?.args).toEqual(['--a=b c', 'd', 'e', 'f'])
+  })
+
+  test('a second command without reset is refused, an emptied one too', () => {
+    expect(service('[Service]\nExecStart=/bin/x\nExecStart=/bin/y\n')?.refusal).toMatch(
+      /^Service has more than one ExecStart= setting/,
+    )
+    expect(service('[Service]\nExecStart=/bin/x\nExecStart=\nExecStart=/bin/y\n')).toMatchObject({
+      commands: [{ program: 'y' }],
+      refusal: null,
+    })
+    expect(service('[Service]\nExecStart=\n')?.refusal).toMatch(/^Service has no ExecStart=/)
+  })
+
+  test('a quote inside a generated value makes a line that is ignored (spec 4.3)', () => {
+    const unit = service('[Service]\nExecStart=/bin/x\nEnvironment="ETCD_NAME=a"b"\n')
+
+    expect(unit?.environment).toEqual(new Map())
+    expect(unit?.warnings).toEqual([`${path}:3: Invalid syntax, ignoring: "ETCD_NAME=a"b"`])
+  })
+
+  test('an environment file overrides, and a missing one stops the start', () => {
+    const text = '[Service]\nExecStart=/bin/x\nEnvironment=A=1\nEnvironmentFile=/etc/environment\n'
+
+    const unit = service(text)
+    const files = { '/etc/environment': 'A=2\n' }
+
+    expect(commandOf(unit, files)?.environment).toEqual(new Map([['A', '2']]))
+    expect(commandOf(unit)).toBeUndefined()
+  })
+})
+
+test.each([
+  ['a b', ['a', 'b']],
+  ['--x="a b"c', ['--x=a bc']],
+  ["'a  b' ''", ['a  b', '']],
+  ['a\\x', ['a\\x']],
+  ['"a', undefined],
+])('%s splits into words', (text, words) => {
+  expect(splitWords(text)).toEqual(words)
+})
+
+// Spec 8.3, one case each.
+test.each([
+  ['$A', ['1', '2']],
+  ['$NONE', []],
+  ['http://$A:1', ['http://$A:1']],
+  ['http://$' + '{A}:1', ['http://1 2:1']],
+  ['$' + '{NONE}', ['']],
+  ['$$A', ['$A']],
+  ['$' + '{A:-d}', ['$' + '{A:-d}']],
+  ['$' + '{A-d}', ['']],
+  ['$' + '{A', ['$' + '{A']],
+  ['x$', ['x$']],
+  // A word that begins with a single dollar sign is a name as a whole.
+  ['$A/n4', []],
+  ['$A:2380', []],
+  ['$', []],
+  ['x$A/n4', ['x$A/n4']],
+  ['$' + '{A B}/n4', ['/n4']],
+  ['$' + '{}', ['']],
+])('%s is expanded', (word, words) => {
+  expect(expandWord(word, new Map([['A', '1 2']]))).toEqual(words)
+})
+
+test.each([
+  ['--name="n 4', ['--name=n 4']],
+  ['--name=n\\ 4', ['--name=n 4']],
+  ['C:\\etcd\\n4 x', ['C:etcdn4', 'x']],
+])('the value %s is split with more patience than a line', (value, words) => {
+  expect(expandWord('$V', new Map([['V', value]]))).toEqual(words)
+})
+
+test('an environment file has comments, quotes, joined lines and CRLF', () => {
+  const text = '# c\r\nA = "x y" \r\n;B=1\nC=1\\\n2\nno\nA=z\n'
+
+  expect(parseEnvironmentFile(text)).toEqual(
+    new Map([
+      ['A', 'z'],
+      ['C', '12'],
+    ]),
+  )
+})
+
+test.each([
+  ['10s', 10_000_000],
+  ['10', 10_000_000],
+  ['100ms', 100_000],
+  ['1min 30s', 90_000_000],
+  ['2min 500ms', 120_500_000],
+  ['1w', 604_800_000_000],
+  ['.5', 500_000],
+  ['infinity', Number.POSITIVE_INFINITY],
+  ['soon', undefined],
+])('%s is a span', (text, micros) => {
+  expect(parseSpan(text)).toBe(micros)
+})
+
+test.each([
+  ['Restart=sometimes', 'Failed to parse service restart specifier, ignoring: sometimes'],
+  ['Type=notfy', 'Failed to parse service type, ignoring: notfy'],
+  ['RestartSec=soon', 'Failed to parse sec value, ignoring: soon'],
+  ['RestartSec=', 'Failed to parse sec value, ignoring: '],
+  ['StartLimitBurst=few', 'Failed to parse unsigned value, ignoring: few'],
+  ['Environment=A="x y', 'Invalid syntax, ignoring: A="x y'],
+  ['RemainAfterExit=maybe', 'Failed to parse boolean value, ignoring: maybe'],
+  ['Environment=A=%y', 'Failed to resolve specifiers in A=%y, ignoring: Invalid slot'],
+  ['EnvironmentFile=run/x', 'EnvironmentFile= path is not absolute, ignoring: run/x'],
+  ['ExecStart=/bin/x a\\db', 'Ignoring unknown escape sequences: "a\\db"'],
+  ['ExecStart=/bin/x a%2Fb', 'Failed to resolve unit specifiers in a%2Fb: Invalid slot'],
+  ['ExecStart=/usr/bin/ --name', 'Executable path specifies a directory: /usr/bin/'],
+  ['ExecStart=- /bin/x', "Empty path in command line, ignoring: '- /bin/x'"],
+  ['ExecStart=a/b', 'Neither a valid executable name nor an absolute path: a/b'],
+])('%s is not taken, and systemd says why', (line, why) => {
+  const path = '/etc/systemd/system/etcd.service.d/20-x.conf'
+
+  expect(load('etcd.service', { [path]: `[Service]\n${line}\n` })?.warnings).toEqual([
+    `${path}:2: ${why}`,
+  ])
+})
+
+test('Environment= has quotes that open inside a word, and a percent sign at the end', () => {
+  const line = 'Environment=OPTS="--debug --count=5" NAME=\'n 4\' A="x y"z QUOTA=80%'
+
+  const { environment, warnings } = load('x.service', {
+    '/etc/systemd/system/x.service': `[Service]\nExecStart=/bin/x\n${line}\n`,
+  }) ?? { environment: new Map(), warnings: ['not found'] }
+
+  expect(warnings).toEqual([])
+  expect(Object.fromEntries(environment)).toEqual({
+    OPTS: '--debug --count=5',
+    NAME: 'n 4',
+    A: 'x yz',
+    QUOTA: '80%',
+  })
+})
+
+// etcd-member.service has an ExecStop=, etcd.service has none.
+test.each([
+  [
+    'etcd-member',
+    'ExecStart=',
+    'Service has no ExecStart= setting, which is only allowed for Type=oneshot services.',
+  ],
+  [
+    'etcd-member',
+    'ExecStart=\nExecStop=',
+    'Service has no ExecStart=, ExecStop=, or SuccessAction=.',
+  ],
+  ['etcd', 'ExecStart=', 'Service has no ExecStart=, ExecStop=, or SuccessAction=.'],
+  [
+    'etcd-member',
+    'Type=oneshot\nRestart=on-failure\nExecStart=',
+    'Service has no ExecStart= and no SuccessAction= settings and does not have RemainAfterExit=yes set.',
+  ],
+  ['etcd-member', 'Type=oneshot\nRestart=on-failure\nRemainAfterExit=yes\nExecStart=', undefined],
+  [
+    'etcd',
+    'ExecStart=\nExecStart=/bin/x a ; /bin/x b',
+    'Service has more than one ExecStart= setting, which is only allowed for Type=oneshot services.',
+  ],
+  ['etcd', 'ExecStart=\nExecStart=/bin/x a; /bin/x', undefined],
+])('%s.service with %j: %s', (name, lines, why) => {
+  const files = { [`/etc/systemd/system/${name}.service.d/20-test.conf`]: `[Service]\n${lines}\n` }
+
+  const refusal = load(`${name}.service`, files)?.refusal
+
+  expect(refusal).toBe(why === undefined ? null : `${why} Refusing.`)
+})
+
+test.each([
+  ['%H and %l', 'core-1.example.com and core-1'],
+  ['%b %v', `${MACHINE.bootId} ${MACHINE.kernel}`],
+  ['%n %N %p %i %I %f', 'web@a-b.service web@a-b web a-b a/b /a/b'],
+  ['100%%, 100% and %t', '100%, 100% and /run'],
+])('%j becomes %j', (text, expected) => {
+  const path = '/etc/systemd/system/web@.service'
+  const unit = load('web@a-b.service', {
+    [path]: `[Unit]\nDescription=${text}\n[Service]\nExecStart=/bin/x\n`,
+  })
+
+  expect(unit?.description).toBe(expected)
+})
+
+test('a unit that is enabled is wanted by its target', () => {
+  const files = new Map([
+    [
+      '/etc/systemd/system/web.service',
+      '[Service]\nExecStart=/bin/x\n[Install]\nWantedBy=multi-user.target\n',
+    ],
+  ])
+
+  enableUnit('web.service', '/run', files, MACHINE)
+
+  expect(loadUnit('multi-user.target', files, MACHINE)?.wants).toEqual(['web.service'])
+})

@@ -1,0 +1,59 @@
+import { expect, test } from 'vitest'
+import { seconds } from '../../../src/base/time.ts'
+import type { Program } from '../../../src/sim/host/program.ts'
+import { erase } from '../../../src/world/runtime/programs.ts'
+import { World } from '../../../src/world/runtime/world.ts'
+import { Tape, TOYS, told, toyBlueprint } from './toy.ts'
+
+/** Opens the ports of its arguments one after the other, and tells what came of it. */
+const opener: Program<{ readonly count: number }> = {
+  name: 'opener',
+  timers: [],
+  start(system, { args }) {
+    const results = args.map((port) => system.listen(Number(port)))
+    system.emit({ kind: 'toy.opened', results })
+    return { count: args.length }
+  },
+  handle() {},
+  clone: (state) => state,
+}
+
+class Ports {
+  private readonly tape = new Tape()
+  private readonly world = World.create(toyBlueprint('s'), this.tape, {
+    programs: [...TOYS, erase(opener)],
+  })
+
+  /** Runs an opener on a machine for a second; gives what each port came to. */
+  open(machine: string, ...args: string[]): readonly string[] {
+    this.world.apply({ kind: 'start', machine, program: 'opener', env: {}, args })
+    this.world.runUntil(this.world.now + seconds(1))
+    const last = told(this.tape, 'toy.opened').at(-1) as { results: readonly string[] } | undefined
+    return last?.results ?? []
+  }
+
+  do(intervention: Parameters<World['apply']>[0]): this {
+    this.world.apply(intervention)
+    return this
+  }
+}
+
+test('a port belongs to the process that opened it first, on its machine only', () => {
+  const ports = new Ports()
+
+  expect(ports.open('a', '80', '80')).toEqual(['listening', 'address-in-use'])
+  expect(ports.open('a', '81', '80')).toEqual(['listening', 'address-in-use'])
+  expect(ports.open('b', '80')).toEqual(['listening'])
+})
+
+test('ports are free again when their process or their machine has ended', () => {
+  const ports = new Ports()
+  ports.open('a', '80')
+
+  ports.do({ kind: 'kill', machine: 'a', program: 'opener', signal: 'SIGKILL' })
+  const afterKill = ports.open('a', '80')
+  ports.do({ kind: 'crash', machine: 'a', disk: 'kept' })
+
+  expect(afterKill).toEqual(['listening'])
+  expect(ports.open('a', '80')).toEqual(['listening'])
+})
