@@ -1,13 +1,9 @@
 import { fileURLToPath } from 'node:url'
 import { defineConfig } from 'vitest/config'
-import { bundledSource } from './bundled-source.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
-/** Whoever watches wants each file as it is now. */
-const isWatching = !process.argv.includes('run')
 
 export default defineConfig({
-  plugins: isWatching ? [] : [await bundledSource(root)],
   test: {
     root,
     include: ['test/**/*.test.ts'],
@@ -20,7 +16,6 @@ export default defineConfig({
     // Modules are loaded once per worker, not once per file: nothing in them changes.
     isolate: false,
     maxWorkers: '100%',
-    server: { deps: { external: [/\/\.start\//] } },
     experimental: { fsModuleCache: true },
   },
 })

@@ -1,16 +1,21 @@
-// Bundles the benchmarks as the package is bundled, and runs them. Loaded file by file by tsx, a write takes twice as long.
+// Bundles the benchmarks the way the package is bundled and runs them, so that they measure what
+// users install. Loaded module by module through tsx, a write takes twice as long.
 
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { build } from 'esbuild'
 import { PACKAGE_FOLDER } from '../../src/package.ts'
-import { FOR_CHECKOUT } from '../build/bundle.ts'
 
-const program = join(PACKAGE_FOLDER, '.start', 'bench.js')
+// One level below the root, like dist/, because PACKAGE_FOLDER is relative to the running file.
+const program = join(PACKAGE_FOLDER, '.bench', 'bench.js')
 await build({
-  ...FOR_CHECKOUT,
-  entryPoints: [join(PACKAGE_FOLDER, 'scripts/bench/main.ts')],
+  entryPoints: [join(import.meta.dirname, 'main.ts')],
   outfile: program,
+  bundle: true,
+  format: 'esm',
+  platform: 'node',
+  target: 'es2022',
+  packages: 'external',
 })
 const { status } = spawnSync(process.execPath, [program, ...process.argv.slice(2)], {
   stdio: 'inherit',

@@ -1,21 +1,24 @@
-// Bundles the command and the library into dist/, and writes the library's types and the schema of scenarios.
-// `tsx scripts/build/build.ts --no-types` leaves the types out.
+// Builds the package into dist/: library, CLI, declarations, scenario schema and playground.
 
+import { execFileSync } from 'node:child_process'
 import { rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { createRequire } from 'node:module'
+import { dirname, join } from 'node:path'
 import { scenarioJsonSchema } from '../../src/harness/scenario/schema.ts'
-import { bundlePackage, writeReadyScenarios } from './bundle.ts'
-import { writePage } from './page.ts'
-import { writeTypes } from './types.ts'
+import { PACKAGE_FOLDER } from '../../src/package.ts'
+import { bundlePackage } from './bundle.ts'
+import { buildPage } from './page.ts'
 
-const root = fileURLToPath(new URL('../..', import.meta.url))
-const dist = join(root, 'dist')
+const dist = join(PACKAGE_FOLDER, 'dist')
 
 rmSync(dist, { recursive: true, force: true })
-await bundlePackage({ root, dist })
-await writeReadyScenarios({ root, dist })
-const size = await writePage({ root, dist })
-process.stdout.write(`The playground weighs ${Math.round(size / 1000)} kB packed.\n`)
+await bundlePackage(dist)
+writeFileSync(join(dist, 'playground.html'), await buildPage())
 writeFileSync(join(dist, 'scenario.schema.json'), JSON.stringify(scenarioJsonSchema()))
-if (!process.argv.includes('--no-types')) writeTypes({ root, dist })
+
+const typescript = dirname(createRequire(import.meta.url).resolve('typescript/package.json'))
+execFileSync(
+  process.execPath,
+  [join(typescript, 'bin', 'tsc'), '--project', join(import.meta.dirname, 'tsconfig.types.json')],
+  { stdio: 'inherit' },
+)

@@ -1,5 +1,4 @@
 import { formatMistake, type Mistake, SimError } from '../../base/errors.ts'
-import { sourceTrace } from './source-trace.ts'
 import type { ExitCode, Terminal } from './terminal.ts'
 
 /** Mistakes told at most: a person mends these first. */
@@ -11,8 +10,7 @@ export function explainFailure(thrown: unknown, terminal: Terminal): ExitCode {
     terminal.err(sayMistakes(thrown.mistakes))
     return 2
   }
-  const told =
-    thrown instanceof Error ? sourceTrace(thrown.stack ?? thrown.message) : String(thrown)
+  const told = thrown instanceof Error ? (thrown.stack ?? thrown.message) : String(thrown)
   terminal.err(
     `${told}\nThis is a defect of etcdsim: please report it with the command you gave.\n`,
   )

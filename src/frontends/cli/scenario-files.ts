@@ -7,7 +7,6 @@ import { readStormWord } from '../../harness/fuzz/names.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { PACKAGE_FOLDER, packagedScenarios, scenarioFiles } from '../../package.ts'
 import { pathKind } from './path-kind.ts'
-import { readyScenario } from './ready-scenario.ts'
 
 /** A scenario file as it is opened and as it is called. */
 export interface FoundFile {
@@ -27,8 +26,6 @@ export async function openFile({ path, shownAs }: FoundFile): Promise<OpenedFile
     const { stormOf } = await import('../../harness/fuzz/generate.ts')
     return { scenario: stormOf(storm, '1'), warnings: [] }
   }
-  const ready = readyScenario(path, shownAs)
-  if (ready !== undefined) return { scenario: ready, warnings: [] }
   const { openScenarioFile } = await import('../../load-scenario.ts')
   return openScenarioFile(path, shownAs)
 }

@@ -90,12 +90,11 @@ let worker: Worker | undefined
 let count = 0
 const waiting = new Map<number, (granted: Granted) => void>()
 
-/** The engine stands in the page as text, packed: it is unpacked and started when it is wanted first. */
+/** Starts the worker on first use, from the engine source that the page embeds as text. */
 function engine(): Worker {
   if (worker !== undefined) return worker
-  const textOf = (id: string): string => document.getElementById(id)?.textContent ?? ''
-  const started = new Worker(URL.createObjectURL(new Blob([textOf('unpack')])))
-  started.postMessage(textOf('engine'))
+  const source = document.getElementById('engine')?.textContent ?? ''
+  const started = new Worker(URL.createObjectURL(new Blob([source])))
   started.onmessage = ({ data }: MessageEvent<Granted>) => {
     waiting.get(data.id)?.(data)
     waiting.delete(data.id)

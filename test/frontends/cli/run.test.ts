@@ -1,7 +1,6 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { bundleToRun } from '../../../scripts/build/bundle.ts'
 import { etcdsim, fileOf, LONELY, session, steady } from './session.ts'
 
 const good = fileOf('good.yaml', LONELY)
@@ -365,7 +364,7 @@ describe('folders', () => {
 describe('several processes', () => {
   test('give the same text as one', async () => {
     const words = ['run', bad, '--seeds', '1..4']
-    const again = [process.execPath, await bundleToRun(resolve(import.meta.dirname, '../../..'))]
+    const again = [process.execPath, '--import', 'tsx', resolve('src/frontends/cli/main.ts')]
     const alone = await session(words)
     const together = await session([...words, '--jobs', '2'], { again })
 

@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { brotliDecompressSync } from 'node:zlib'
 import { refuse } from '../../../base/errors.ts'
 import { parseScenario } from '../../../harness/scenario/parse.ts'
 import { readDocument, readDocumentBeside } from '../../../load-scenario.ts'
@@ -74,8 +73,7 @@ export async function play(
 
 function pageText(): string {
   try {
-    const packed = readFileSync(join(PACKAGE_FOLDER, 'dist', 'playground.html.br'))
-    return brotliDecompressSync(packed).toString('utf8')
+    return readFileSync(join(PACKAGE_FOLDER, 'dist', 'playground.html'), 'utf8')
   } catch {
     return refuse({
       code: 'CLI_NO_PAGE',

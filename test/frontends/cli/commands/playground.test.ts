@@ -1,17 +1,16 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { brotliCompressSync, brotliDecompressSync } from 'node:zlib'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { etcdsim, fileOf, LONELY, session } from '../session.ts'
 
-const PAGE = 'dist/playground.html.br'
+const PAGE = 'dist/playground.html'
 const hadPage = existsSync(PAGE)
 
 // A page is enough to be served: what the real one does is tested in a browser.
 beforeAll(() => {
   if (hadPage) return
   mkdirSync('dist', { recursive: true })
-  writeFileSync(PAGE, brotliCompressSync('<!doctype html><body><p>etcdsim</p>'))
+  writeFileSync(PAGE, '<!doctype html><body><p>etcdsim</p>')
 })
 afterAll(() => {
   if (!hadPage) rmSync(PAGE)
@@ -38,7 +37,7 @@ test('the page is served as it was built, at an address that names the story', a
 
   expect(code).toBe(0)
   expect(address).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/#p=1&s=split-brain&seed=7$/)
-  expect(html).toBe(brotliDecompressSync(readFileSync(PAGE)).toString('utf8'))
+  expect(html).toBe(readFileSync(PAGE).toString('utf8'))
 })
 
 test("a page's link leads to the same run and moment", async () => {

@@ -1,7 +1,7 @@
-import type { BoundStep } from '../../src/analysis/render/narration.ts'
-import type { ArrowRow, MarkRow } from '../../src/analysis/render/walk/row.ts'
-import { walkRows } from '../../src/analysis/render/walk/rows.ts'
-import type { Run } from '../../src/harness/run/run.ts'
+import type { BoundStep } from '../src/analysis/render/narration.ts'
+import type { ArrowRow, MarkRow } from '../src/analysis/render/walk/row.ts'
+import { walkRows } from '../src/analysis/render/walk/rows.ts'
+import type { Run } from '../src/harness/run/run.ts'
 
 /** Colours of a picture: there is one for light and one for dark pages. */
 export const THEMES = {

@@ -1,0 +1,103 @@
+// The layering of src/. docs/architecture.md explains it; `npm run check:layers` enforces it.
+
+/** Folders of each group, in dependency order. */
+const GROUPS = {
+  base: [],
+  sim: ['kernel', 'network', 'host'],
+  etcd: [
+    'raft',
+    'goraft',
+    'v2store',
+    'mvcc',
+    'lease',
+    'auth',
+    'api',
+    'discovery',
+    'shared',
+    'v04',
+    'server',
+    'client',
+    'etcdctl',
+  ],
+  machine: ['systemd', 'cloudinit', 'ignition', 'lint', 'init'],
+  world: ['runtime', 'bugs', 'trace'],
+  analysis: ['invariants', 'linearizability', 'diagnosis', 'render'],
+  harness: ['scenario', 'fuzz', 'run', 'explore'],
+  frontends: ['testing', 'gateway', 'web', 'cli'],
+}
+const SERVER_FOLDERS = ['options', 'transport', 'apply', 'raft', 'api', 'proxy', 'boot']
+const CORES = '^src/etcd/(raft|goraft|v2store|mvcc|lease|auth)/'
+
+const anyOf = (names) => `(${names.join('|')})`
+const forbid = (name, from, to) => ({ name, severity: 'error', from, to })
+
+/** Forbids each folder under `parent` to import from the folders listed after it. */
+const ordered = (name, parent, folders) =>
+  folders
+    .slice(0, -1)
+    .map((folder, index) =>
+      forbid(
+        name,
+        { path: `^${parent}/${folder}/` },
+        { path: `^${parent}/${anyOf(folders.slice(index + 1))}/` },
+      ),
+    )
+
+const knownFolders = Object.entries(GROUPS).map(([group, folders]) =>
+  folders.length === 0 ? group : `${group}/${anyOf(folders)}`,
+)
+
+module.exports = {
+  forbidden: [
+    forbid('no-cycles', {}, { circular: true }),
+    forbid('no-unresolved', {}, { couldNotResolve: true }),
+    forbid('unlisted-folder', {}, { path: '^src/.+/', pathNot: `^src/${anyOf(knownFolders)}/` }),
+    ...ordered('group-order', 'src', Object.keys(GROUPS)),
+    ...Object.entries(GROUPS).flatMap(([group, folders]) =>
+      ordered('folder-order', `src/${group}`, folders),
+    ),
+    ...ordered('server-order', 'src/etcd/server', SERVER_FOLDERS),
+    forbid('machine-knows-no-etcd', { path: '^src/machine/' }, { path: '^src/etcd/' }),
+    forbid(
+      'cores-import-base-only',
+      { path: CORES },
+      { path: '^src/', pathNot: '^src/(base|etcd/$1)/' },
+    ),
+    forbid(
+      'entry-points-are-on-top',
+      { path: '^src/.+/', pathNot: '^src/frontends/' },
+      { path: '^src/[^/]+$' },
+    ),
+    // Importing a barrel would make every CLI command load the whole simulator.
+    forbid('no-barrel-imports', { path: '^src/.+/' }, { path: '^src/(index|node)\\.ts$' }),
+    // Diagnoses and renderings are functions of the trace: they may know the types of the
+    // simulated programs, but must not run their code.
+    forbid(
+      'views-import-types-only',
+      { path: '^src/(world/trace|analysis/(diagnosis|render))/' },
+      {
+        path: '^src/(sim/(network|host)|etcd|machine|world/(runtime|bugs))/',
+        dependencyTypesNot: ['type-only'],
+      },
+    ),
+    forbid(
+      'engine-runs-in-a-browser',
+      {
+        path: '^src/',
+        pathNot: '^src/(frontends/(testing|gateway|cli)/|(package|load-scenario)\\.ts$)',
+      },
+      { dependencyTypes: ['core'] },
+    ),
+    // The playground is bundled, so its UI libraries are development dependencies.
+    forbid(
+      'declared-dependencies',
+      { path: '^src/', pathNot: '^src/frontends/web/' },
+      { dependencyTypes: ['npm-dev', 'npm-no-pkg'], dependencyTypesNot: ['npm-peer'] },
+    ),
+  ],
+  options: {
+    doNotFollow: { path: 'node_modules' },
+    tsPreCompilationDeps: true,
+    enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'default'] },
+  },
+}

@@ -1,0 +1,102 @@
+import { spawnSync } from 'node:child_process'
+import { mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import type { Metafile } from 'esbuild'
+import { beforeAll, expect, test } from 'vitest'
+import { bundlePackage } from '../../scripts/build/bundle.ts'
+import { PACKAGE_FOLDER as root } from '../../src/package.ts'
+
+const copy = mkdtempSync(join(tmpdir(), 'etcdsim-build-'))
+const dist = join(copy, 'dist')
+let metafile: Metafile
+
+beforeAll(async () => {
+  for (const name of ['node_modules', 'package.json', 'scenarios']) {
+    symlinkSync(join(root, name), join(copy, name))
+  }
+  metafile = await bundlePackage(dist)
+})
+
+/** Source files that are loaded together with an entry point, leaving out dynamic imports. */
+function staticallyLoaded(entry: string): ReadonlySet<string> {
+  const chunks = new Set(
+    Object.keys(metafile.outputs).filter((path) => metafile.outputs[path]?.entryPoint === entry),
+  )
+  for (const chunk of chunks) {
+    for (const { kind, path } of metafile.outputs[chunk]?.imports ?? []) {
+      if (kind === 'import-statement') chunks.add(path)
+    }
+  }
+  return new Set([...chunks].flatMap((chunk) => Object.keys(metafile.outputs[chunk]?.inputs ?? {})))
+}
+
+test('inlines no third-party code', () => {
+  expect(Object.keys(metafile.inputs).filter((file) => !file.startsWith('src/'))).toEqual([])
+})
+
+test('the CLI parses its arguments without loading the simulator', () => {
+  const files = [...staticallyLoaded('src/frontends/cli/main.ts')]
+
+  expect(files).toContain('src/frontends/cli/command-line.ts')
+  expect(files.filter((file) => /^src\/(sim|etcd|machine|world)\//.test(file))).toEqual([])
+})
+
+/** What the built program prints, started in a folder. */
+function etcdsim(folder: string, ...words: readonly string[]) {
+  const program = join(dist, 'etcdsim.js')
+  const { status, stdout, stderr } = spawnSync(process.execPath, [program, ...words], {
+    cwd: folder,
+    encoding: 'utf8',
+    env: { PATH: process.env.PATH },
+  })
+  return { code: status, out: stdout, err: stderr }
+}
+
+test('a story runs alike by its name, from its file and from another folder', () => {
+  const line = /^ok {6}new-cluster .*$/m
+  const named = etcdsim(tmpdir(), 'run', 'new-cluster')
+  const filed = etcdsim(root, 'run', 'scenarios/new-cluster.yaml')
+
+  expect([named.code, named.err, filed.code, filed.err]).toEqual([0, '', 0, ''])
+  expect(line.exec(named.out)?.[0]).toBe(line.exec(filed.out)?.[0])
+})
+
+test('a file of the same name in the working folder comes first', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'etcdsim-own-'))
+  writeFileSync(join(folder, 'new-cluster'), 'title: Mine\n')
+
+  expect(etcdsim(folder, 'run', 'new-cluster')).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('new-cluster:1:1: The key "edition" is missing.'),
+  })
+})
+
+test('stack traces of the library have the names of the sources', () => {
+  const library = JSON.stringify(pathToFileURL(join(dist, 'index.js')).href)
+  const script = `import { parseScenario } from ${library}; parseScenario('title: x')`
+  const stackWith = (...flags: string[]) =>
+    spawnSync(process.execPath, [...flags, '--input-type=module', '-e', script], {
+      encoding: 'utf8',
+    }).stderr
+
+  expect(stackWith()).toContain('at parseScenario (')
+  expect(stackWith('--enable-source-maps')).toMatch(/scenario[\\/]parse\.ts:\d+/)
+})
+
+test('a failing run proposes the command as the program was started', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'etcdsim own '))
+  const file = 'my story.yaml'
+  const story = readFileSync(join(root, 'scenarios/new-cluster.yaml'), 'utf8')
+  writeFileSync(
+    join(folder, file),
+    story.replace(/user-data:.*/g, '').replace('ends: 20s', 'ends: 25s'),
+  )
+  const { code, out } = etcdsim(folder, 'run', file, '--seed', "it's")
+
+  expect(code).toBe(1)
+  expect(/Repeat it: (.*)$/m.exec(out)?.[1]).toMatch(
+    /^node \S+\/dist\/etcdsim\.js run 'my story\.yaml' --seed 'it'\\''s'$/,
+  )
+})
