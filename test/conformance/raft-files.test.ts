@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { requireInput } from '../support/required-input.ts'
 import { type ConformanceKind, conformanceFiles } from './kind.ts'
 import { raftConfChange } from './raft/confchange/kind.ts'
 import { raftInteraction } from './raft/interaction/kind.ts'
@@ -22,9 +23,8 @@ describe.each(KINDS)('%s: what etcd prints, we print', (name, kind) => {
   const folder = join(FOLDER, name)
   const files = conformanceFiles(kind, folder)
 
-  if (files.length === 0) {
-    test.skip(`nothing in ${folder}: name the folder of the test files in RAFT_FIXTURES`, () => {})
-  }
+  const hint = `Put etcd-io/raft's test data into ${folder}, or set RAFT_FIXTURES.`
+  if (!requireInput({ name: 'raft-fixtures', isPresent: files.length > 0, hint })) return
 
   test.each(files.map((file) => [basename(file, kind.extension), file]))('%s', (title, file) => {
     expect(kind.play(readFileSync(file, 'utf8'), title)).toBeUndefined()
