@@ -14,10 +14,7 @@ const NONE = -1
  *
  * It is what a good general queue does: `push` gives a handle, `cancel` marks its slot dead, and
  * `pop` shows what was queued and passes over the dead. Budgets are ratios to it, so it must not
- * change. Against the queue of that name in the spec, on one core and in turns, it shows 1.02 to 1.11
- * of its rate.
- *
- * Source: spec/kernel-performance.md, section 1, "4-ary heap, typed arrays, lazy cancel".
+ * change.
  */
 class CalibrationHeap {
   /** Time, kind and node of what was popped last. */

@@ -145,8 +145,6 @@ const BUDGET = { ...NO_BUDGET, leastPerSecond: 8_000_000, leastRatio: 1.8 }
 
 /**
  * The kernel alone: ordered, latency drawn, dispatched, fingerprint on, packets not recorded.
- *
- * Source: design.md, section 9, first row.
  */
 export const kernelBenchmark = budgetBenchmark({
   name: 'kernel',

@@ -10,7 +10,7 @@ const KEYS = 100_000
 const WATCHERS = 1000
 const AT_ONCE = 100
 const VALUE = btoa('v'.repeat(20))
-/** Megabytes of one member. Source: design.md, section 9. */
+/** Megabytes of one member. */
 const BUDGET = 200
 
 /** Megabytes of each member: with all keys, with each changed twice more, and after a compaction. */

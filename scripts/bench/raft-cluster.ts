@@ -82,8 +82,6 @@ interface Nodes {
  *
  * Every live node is given every tick by itself, as in the baseline, although the core could be given
  * those that change nothing together.
- *
- * Source: spec/raft-baseline.md, Cluster and One virtual tick.
  */
 export class RaftCluster {
   readonly size: number

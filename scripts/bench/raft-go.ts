@@ -8,8 +8,6 @@ export interface Baseline {
 
 /**
  * etcd 3.4.23's raft under Go 1.19.8 on one core, medians of seven runs, per CPU second.
- *
- * Source: spec/raft-baseline.md, Results.
  */
 export const GO: readonly Baseline[] = [
   { scenario: 'elections', nodes: 3, unit: 'messages/s', value: 239_000 },

@@ -12,8 +12,6 @@ export interface Bucket {
 
 /**
  * Links with a latency of 0, 1 or 2 ticks that keep their order: a wheel of three buckets.
- *
- * Source: spec/raft-baseline.md, Network.
  */
 export class Network {
   private readonly size: number

@@ -183,7 +183,5 @@ function tell(cells: readonly string[]): void {
 
 /**
  * The Raft core alone, doing the same work as etcd's own in Go.
- *
- * Source: spec/raft-baseline.md; design.md, section 9.
  */
 export const raftBenchmark: Benchmark = { name: 'raft', measure, run }

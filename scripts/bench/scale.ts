@@ -50,8 +50,6 @@ const rateOf = ({ events, cpuSeconds: seconds }: Measured): number => events / s
 
 /**
  * Auto-scaling groups on one discovery URL: what a run of a group costs, by its size.
- *
- * Source: design.md, section 9.
  */
 export const scaleBenchmark: Benchmark = {
   name: 'scale',

@@ -128,8 +128,6 @@ function boots(): Result {
 /**
  * The whole world of 0.4, everything between the kernel and the checks, and the idle one of 3.4. With
  * `--week` both also live through a week, for a minute; with `--week-3.4` that of 3.4 alone does.
- *
- * Source: design.md, section 9, "whole 0.4 world" and "chronicle and packet columns".
  */
 export const worldBenchmark = budgetBenchmark({
   name: 'world',

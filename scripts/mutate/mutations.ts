@@ -2,14 +2,14 @@
 export interface Mutation {
   /** What is broken, as a claim that is wrong now. */
   readonly name: string
-  /** Below src/raft. */
+  /** Below src/etcd/raft. */
   readonly file: string
   /** Stands in the file exactly once. */
   readonly find: string
   readonly replace: string
 }
 
-/** Behaviours of spec/raft.md; section 23 lists those that no file of etcd's own tests checks. */
+/** Each mutation breaks one Raft behaviour; the tests must detect all of them. */
 export const MUTATIONS: readonly Mutation[] = [
   // Elections (6, 15)
   {

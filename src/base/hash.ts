@@ -5,7 +5,7 @@ const { imul } = Math
 /**
  * Spreads 32 bits over 32 bits, bijectively.
  *
- * Two rounds of xor-shift-multiply; constants from spec/kernel-performance.md, section 2.
+ * Two rounds of xor-shift-multiply.
  */
 export function mix32(value: number): number {
   let bits = imul(value ^ (value >>> 16), 0x21f0aaad)

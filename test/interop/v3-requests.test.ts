@@ -11,7 +11,7 @@ const comparable = (body: string): string =>
     .replace(/"hash":\d+/g, '"hash":0')
     .replace(/"(ID|lease)":"\d{13,}"/g, '"$1":0')
 
-/** Whether a transaction may end the member: see spec of requests that do. */
+/** Whether a transaction may make the member panic. */
 const isDeadly = (path: string, body: string): boolean =>
   (path === '/kv/txn' && /delete_range/.test(body) && /"ignore_/.test(body)) ||
   (path === '/auth/role/grant' && !/"perm":\{/.test(body))

@@ -4,7 +4,7 @@ import { heal } from '../etcd/raft/healing.ts'
 import { play, type Schedule } from '../etcd/raft/schedule.ts'
 import { quarrels, schedules, slowDisks } from './raft-schedules.ts'
 
-// What is judged: test/etcd/raft/ledger.ts, and heal for progress. Source: spec/raft.md, section 20.
+// What is judged: test/etcd/raft/ledger.ts, and heal for progress.
 function keepsEveryLaw(schedule: Schedule): void {
   const cluster = play(schedule)
   heal(cluster)

@@ -40,8 +40,6 @@ export const stormsOf = (count: number): readonly Storm[] =>
  * Ninety seconds of five members from their start on: every 2.5 s a trouble, 27 of them, each over after
  * 1.5 s; every half a second a request, to any member. All invariants are checked, and whether one key
  * space could have given all answers.
- *
- * Source: design.md, section 9, "storms a CPU second".
  */
 export function livesThrough({ troubles, requests }: Storm, seed: string): void {
   const run = Simulation.start(CLUSTER.scenario, { seed })

@@ -17,7 +17,6 @@ interface Row {
   readonly isReal: boolean
 }
 
-/** Source of the budgets: design.md, section 9. */
 const ROWS: readonly Row[] = [
   {
     label: 'ready',
@@ -176,7 +175,5 @@ function measure(label: string): unknown {
 
 /**
  * What people feel, beside a real etcd where one is installed.
- *
- * Source: design.md, section 9; spec/write-cost.md.
  */
 export const usersBenchmark: Benchmark = { name: 'users', measure, run }

@@ -41,7 +41,7 @@ export class Checker implements WorldSink {
   private areRoutine: boolean[] = []
   private missed = 0
 
-  /** With all invariants of `check/all.ts` unless others are given. */
+  /** With all invariants of `registry.ts` unless others are given. */
   constructor(checks: readonly RunningCheck[] = startChecks()) {
     this.checks = checks
     this.wanted = byKind(checks)

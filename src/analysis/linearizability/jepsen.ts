@@ -22,7 +22,7 @@ const LOG_LINE = /jepsen\.util - (\S+)\s+:(invoke|ok|fail|info)\s+:(\S+)\s*(.*)$
  * line), or the lines that Jepsen's log had (`INFO  jepsen.util - 3 :invoke :cas [1 2]`). Operations are `read`,
  * `write` and `cas`; with several registers a value is `[key value]`. What a process leaves open may have happened.
  *
- * Source: jepsen.history; spec/trace-formats.md, 6.3; spec/linearizability.md.
+ * Source: jepsen.history.
  *
  * @throws {SimError} HISTORY_BAD_ENTRY for each entry that is none, HISTORY_EMPTY.
  */

@@ -212,7 +212,7 @@ const OWN_SERVICE: readonly Statement[] = [
 const inSection = (section: string, statements: readonly Statement[]): readonly Difference[] =>
   statements.map((statement) => ({ document: 'CoreOS cluster discovery', section, ...statement }))
 
-/** Every statement that walkthroughs refer to. Source: spec/etcd-0.4.md, section 11. */
+/** Every statement that walkthroughs refer to. */
 export const DIFFERENCES: readonly Difference[] = [
   ...inSection('New Clusters', TIMELINE),
   ...inSection('Existing Clusters', EXISTING),

@@ -34,7 +34,7 @@ export interface Failure {
 /**
  * What clients are told, and what the server itself calls it where that differs.
  *
- * Source: etcd v3.4.23, api/v3rpc/rpctypes/error.go and api/v3rpc/util.go; spec/etcd-v3.md, 14.
+ * Source: etcd v3.4.23, api/v3rpc/rpctypes/error.go and api/v3rpc/util.go.
  */
 const FAILURES: Readonly<Record<FailureName, readonly [number, string, string?]>> = {
   'key-not-provided': [3, 'etcdserver: key is not provided'],

@@ -14,8 +14,7 @@ type Method = readonly [
 /**
  * All methods of version 3's API by their names on the wire.
  *
- * Source: etcd v3.4.23, etcdserverpb/rpc.proto, v3lockpb/lock.proto, v3electionpb/election.proto;
- * spec/etcd-v3-wire.md, 7.
+ * Source: etcd v3.4.23, etcdserverpb/rpc.proto, v3lockpb/lock.proto, v3electionpb/election.proto.
  */
 export const METHODS = {
   'etcdserverpb.KV/Range': ['RangeRequest', 'RangeResponse', 'call', '/kv/range'],

@@ -16,7 +16,7 @@ export type MessageReading<N extends MessageName> =
  *
  * @param text Bytes.
  *
- * Source: github.com/golang/protobuf v1.3.2, jsonpb/jsonpb.go, unmarshal; spec/etcd-v3-wire.md, 7.
+ * Source: github.com/golang/protobuf v1.3.2, jsonpb/jsonpb.go, unmarshal.
  */
 export function readMessage<N extends MessageName>(name: N, text: string): MessageReading<N> {
   const whole = textFromBytes(text)

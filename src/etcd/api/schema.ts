@@ -44,8 +44,7 @@ export const ENUMS = {
  * All messages of version 3's API: JSON inside of the world and binary messages outside come from this table.
  * Fields stand in the order of their declaration, as JSON has them.
  *
- * Source: etcd v3.4.23, the .proto files of mvccpb, authpb, etcdserverpb, v3lockpb and v3electionpb;
- * spec/etcd-v3-wire.md, 5.
+ * Source: etcd v3.4.23, the .proto files of mvccpb, authpb, etcdserverpb, v3lockpb and v3electionpb.
  */
 export const MESSAGES = {
   KeyValue: {

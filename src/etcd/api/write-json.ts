@@ -6,7 +6,7 @@ import type { MessageName } from './schema.ts'
  * A message as the JSON gateway writes it: fields in their order, zeros, false and what is empty left out, bytes in
  * base64, 64-bit numbers as texts. Bytes.
  *
- * Source: github.com/golang/protobuf v1.3.2, jsonpb/jsonpb.go, marshalObject; spec/etcd-v3.md, 19.
+ * Source: github.com/golang/protobuf v1.3.2, jsonpb/jsonpb.go, marshalObject.
  */
 export function writeFields(name: MessageName, message: Readonly<Record<string, unknown>>): string {
   let text = ''

@@ -1,6 +1,6 @@
 import { foldValue } from '../../base/hash.ts'
 
-// Users and what they may do, a pure core. Source: etcd v3.4.23, auth/store.go; spec/etcd-v3.md, 17.
+// Users and what they may do, a pure core. Source: etcd v3.4.23, auth/store.go.
 
 /** Kinds of permissions, as messages number them. */
 export const PERMISSION = { READ: 0, WRITE: 1, READWRITE: 2 } as const

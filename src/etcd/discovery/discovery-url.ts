@@ -26,7 +26,7 @@ export type PlaceResult =
  * The two URL forms differ on the wire: below `/v2/keys` the client speaks to an etcd; of any
  * other path it takes all as it is, with one more slash in front.
  *
- * Source: etcd v0.4.9, discovery/discovery.go, Do; measured request paths (spec 3 and 13, S4).
+ * Source: etcd v0.4.9, discovery/discovery.go, Do; measured request paths.
  */
 export function discoveryPlace(url: string): PlaceResult {
   const parsed = parseUrl(url)

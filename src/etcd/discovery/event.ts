@@ -26,20 +26,20 @@ export type RefusalReason =
   | 'no-peer-listed'
   /** A stale token of 0.4: registered machines are gone or cut off. `etcd/v04/boot/join.ts`. */
   | 'no-peer-answers'
-  /** `v04-client.ts`, `sized-client.ts`. */
+  /** `v04-client.ts`, `v2-client.ts`. */
   | 'service-unreachable'
-  /** `v04-decision.ts`, `sized-client.ts`. */
+  /** `v04-decision.ts`, `v2-client.ts`. */
   | 'service-error'
-  /** A stale token of 3.4: others have all places, and may be gone. `sized-decision.ts`. In 0.4 the
+  /** A stale token of 3.4: others have all places, and may be gone. `v2-decision.ts`. In 0.4 the
    * active size is reached, and the machine stands by: `etcd/v04/boot/join-decision.ts`. */
   | 'cluster-full'
   /** `etcd/v04/boot/join-decision.ts`. */
   | 'version-mismatch'
   /** Another name of the cluster holds this peer address. `etcd/v04/boot/join.ts`. */
   | 'address-taken'
-  /** The machine's own registration under the token is still there. `sized-client.ts`. */
+  /** The machine's own registration under the token is still there. `v2-client.ts`. */
   | 'previously-registered'
-  /** `sized-decision.ts`. */
+  /** `v2-decision.ts`. */
   | 'duplicate-name'
-  /** `sized-progress.ts`. */
+  /** `v2-progress.ts`. */
   | 'bad-size'

@@ -13,7 +13,7 @@ export type ServiceRoute =
 
 const TOKEN_PATH = /^\/[a-f0-9]{32}\/?$/
 const KEY_PATH = /^\/[a-f0-9]{32}\/[^/]+$/
-/** What machines of sized discovery read first. Source: spec/etcd-v2.md, 5.3. */
+/** What machines of sized discovery read first. */
 const SIZE_PATH = /^\/[a-f0-9]{32}\/_config\/size$/
 
 const ON_TOKEN: ReadonlySet<Method> = new Set<Method>(['GET', 'PUT'])

@@ -272,7 +272,7 @@ function finish(state: DiscoveryFront, waiting: Pending, system: System): void {
  * Tells a client that the storage gave no answer. On token routes the application dies of it in
  * this one request: the connection closes without an answer.
  *
- * Source: measured, discovery-unreachable-first-boot (spec 13, S5).
+ * Source: test/fixtures/etcd-0.4/discovery-unreachable-first-boot.json.
  */
 function failClient({ client, purpose }: Pending, system: System): void {
   switch (purpose.kind) {

@@ -42,7 +42,7 @@ export interface SizedOptions {
 /**
  * The client of sized discovery, as part of a program's state.
  *
- * Source: etcd v3.4.23, etcdserver/api/v2discovery/discovery.go; spec/etcd-v2.md, 4.
+ * Source: etcd v3.4.23, etcdserver/api/v2discovery/discovery.go.
  */
 export interface SizedClient extends SizedOptions {
   /** `scheme://host:port`; empty for a URL without scheme. */

@@ -65,7 +65,7 @@ export interface GoRaftRules {
 /**
  * The choices of goraft as they are, flaws included.
  *
- * Source: etcd v0.4.9, goraft, server.go, log.go and peer.go; spec/etcd-0.4.md, sections 5 and 13.
+ * Source: etcd v0.4.9, goraft, server.go, log.go and peer.go.
  */
 export const REAL_GORAFT_RULES: GoRaftRules = {
   quorum: (memberCount) => Math.floor(memberCount / 2) + 1,
@@ -83,7 +83,7 @@ export const REAL_GORAFT_RULES: GoRaftRules = {
  * Log length and last term are two conditions of their own, unlike in Raft: a candidate with a
  * higher last term but a shorter log is denied, too.
  *
- * Source: goraft, server.go, processRequestVoteRequest; spec/etcd-0.4.md, section 5.
+ * Source: goraft, server.go, processRequestVoteRequest.
  */
 function mayGrantVote(ballot: Ballot): boolean {
   if (ballot.votedFor !== '' && ballot.votedFor !== ballot.candidate) return false
@@ -94,7 +94,7 @@ function mayGrantVote(ballot: Ballot): boolean {
 /**
  * At the compacted start everything is cut and no term is looked at.
  *
- * Source: goraft, log.go, truncate; spec/etcd-0.4.md, section 13, S9.
+ * Source: goraft, log.go, truncate.
  */
 function fits(place: AppendPlace): boolean {
   if (place.prevLogIndex < place.commitIndex) return false
@@ -105,7 +105,7 @@ function fits(place: AppendPlace): boolean {
 /**
  * Once enough members acknowledged something of this term, the quorum-th largest index counts.
  *
- * Source: goraft, server.go, processAppendEntriesResponse; spec/etcd-0.4.md, section 5.
+ * Source: goraft, server.go, processAppendEntriesResponse.
  */
 function committable(count: CommitCount): number {
   if (count.syncedCount < count.quorum) return 0
@@ -113,7 +113,7 @@ function committable(count: CommitCount): number {
   return largestFirst[count.quorum - 1] ?? 0
 }
 
-/** Source: goraft, peer.go, sendAppendEntriesRequest; spec/etcd-0.4.md, section 5. */
+/** Source: goraft, peer.go, sendAppendEntriesRequest. */
 function stepBack(rejection: Rejection): number {
   const { prevLogIndex, requestTerm, replyTerm, replyIndex, replyCommitIndex } = rejection
   if (replyTerm > requestTerm) return prevLogIndex

@@ -1,7 +1,7 @@
 import { compactLog, termAt } from './log.ts'
 import type { GoRaft } from './raft.ts'
 
-/** Entries that stay in the log behind a snapshot. Source: spec/etcd-0.4.md, section 9. */
+/** Entries that stay in the log behind a snapshot. */
 const KEPT_ENTRIES = 200
 
 /** Where a snapshot stands, and what the log looks like after it. */
@@ -20,7 +20,7 @@ export interface SnapshotMark {
  * True when more than `threshold` entries were committed since the last snapshot. The owner asks
  * every 3 s; etcd's default threshold is 10 000.
  *
- * Source: etcd v0.4.9, etcd/etcd.go, monitorSnapshot; spec/etcd-0.4.md, section 5.
+ * Source: etcd v0.4.9, etcd/etcd.go, monitorSnapshot.
  */
 export function snapshotDue(raft: GoRaft, threshold: number): boolean {
   return raft.commitIndex - raft.snapshotIndex > threshold

@@ -8,7 +8,7 @@ import { adoptTerm, armElection, changeState, observeLeader, quorumOf } from './
  * The election timer ran out: a follower with a log becomes candidate, one without waits on; a
  * candidate begins the next round.
  *
- * Source: etcd v0.4.9, goraft, server.go, followerLoop and candidateLoop; spec section 5.
+ * Source: etcd v0.4.9, goraft, server.go, followerLoop and candidateLoop.
  */
 export function handleElectionDue(raft: GoRaft, nowUs: number): void {
   if (raft.state === 'follower') {
@@ -51,7 +51,7 @@ function leadIfElected(raft: GoRaft, nowUs: number): boolean {
  * Answers a vote request. A candidate that is not a peer is told the term 2^64-1, whatever it
  * asked; any other higher term is adopted, also by a leader, also if the vote is then denied.
  *
- * Source: etcd v0.4.9, goraft, server.go, processRequestVoteRequest; spec section 5.
+ * Source: etcd v0.4.9, goraft, server.go, processRequestVoteRequest.
  */
 export function handleVoteRequest(
   raft: GoRaft,
@@ -93,7 +93,7 @@ function deny(term: number): VoteReply {
 /**
  * Counts an answer of the present round; answers to former rounds are lost.
  *
- * Source: etcd v0.4.9, goraft, server.go, processVoteResponse; spec section 5.
+ * Source: etcd v0.4.9, goraft, server.go, processVoteResponse.
  */
 export function handleVoteReply(
   raft: GoRaft,

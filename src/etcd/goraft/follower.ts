@@ -5,13 +5,13 @@ import { pickTickets } from './pending-proposals.ts'
 import { emit, type GoRaft } from './raft.ts'
 import { adoptTerm, armElection, changeState, panic } from './role.ts'
 
-/** Pause between two warnings about late heartbeats. Source: spec/etcd-0.4.md, section 5. */
+/** Pause between two warnings about late heartbeats. */
 const NEAR_WARNING_PAUSE_US = 5_000_000
 
 /**
  * Answers an append. One whose term is not stale restarts the timer, also when it is rejected.
  *
- * Source: etcd v0.4.9, goraft, server.go, processAppendEntriesRequest; spec section 13, S9.
+ * Source: etcd v0.4.9, goraft, server.go, processAppendEntriesRequest.
  */
 export function handleAppendRequest(
   raft: GoRaft,

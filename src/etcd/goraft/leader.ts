@@ -17,7 +17,7 @@ export const NOP_COMMAND: Command = {
  * Begins to lead: believes every peer to hold the whole log, starts the heartbeats and appends a
  * `raft:nop`.
  *
- * Source: etcd v0.4.9, goraft, server.go, leaderLoop; spec section 5.
+ * Source: etcd v0.4.9, goraft, server.go, leaderLoop.
  */
 export function lead(raft: GoRaft, nowUs: number): void {
   for (const [peer, progress] of raft.peers) {
@@ -30,7 +30,7 @@ export function lead(raft: GoRaft, nowUs: number): void {
 /**
  * The founder's join of itself: leads term 0 at once. The join stands before the `raft:nop`.
  *
- * Source: etcd v0.4.9, goraft, server.go, followerLoop; spec section 2, BOOTSTRAP.
+ * Source: etcd v0.4.9, goraft, server.go, followerLoop.
  */
 export function leadAlone(raft: GoRaft, command: Command, ticket: Ticket, nowUs: number): void {
   if (raft.state !== 'follower' || raft.log.lastIndex > 0) {
@@ -46,7 +46,7 @@ export function leadAlone(raft: GoRaft, command: Command, ticket: Ticket, nowUs:
  * Appends a command to the leader's log. It is sent with the next tick of every peer; alone, it is
  * committed at once.
  *
- * Source: etcd v0.4.9, goraft, server.go, processCommand; spec section 5.
+ * Source: etcd v0.4.9, goraft, server.go, processCommand.
  */
 export function propose(raft: GoRaft, command: Command, ticket: Ticket): void {
   if (raft.state !== 'leader') {

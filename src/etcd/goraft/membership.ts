@@ -7,7 +7,7 @@ import { bidFarewell } from './replicate.ts'
  * to it, one interval later and from the very beginning of the log. Adding oneself or a known peer
  * changes nothing.
  *
- * Source: etcd v0.4.9, goraft, server.go, AddPeer; spec section 4.
+ * Source: etcd v0.4.9, goraft, server.go, AddPeer.
  */
 export function addPeer(raft: GoRaft, name: string, nowUs: number): void {
   if (name === raft.settings.name || raft.peers.has(name)) return
@@ -22,7 +22,7 @@ export function addPeer(raft: GoRaft, name: string, nowUs: number): void {
  * more append, so that it learns of its removal. It stays counted as synced, as in the original.
  * Removing oneself or an unknown name changes nothing.
  *
- * Source: etcd v0.4.9, goraft, server.go, RemovePeer, and peer.go, heartbeat; spec section 7.
+ * Source: etcd v0.4.9, goraft, server.go, RemovePeer, and peer.go, heartbeat.
  */
 export function removePeer(raft: GoRaft, name: string): void {
   const progress = raft.peers.get(name)

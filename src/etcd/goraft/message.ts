@@ -91,7 +91,7 @@ export interface SnapshotRecoveryReply {
  * The term 2^64-1 that answers a candidate nobody knows. No double holds 2^64-1, so 2^64 stands
  * for it; `formatTerm` prints what etcd prints.
  *
- * Source: etcd v0.4.9, goraft, server.go, processRequestVoteRequest; spec/etcd-0.4.md, section 5.
+ * Source: etcd v0.4.9, goraft, server.go, processRequestVoteRequest.
  */
 export const REMOVED_TERM = 2 ** 64
 

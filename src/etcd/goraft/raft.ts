@@ -111,7 +111,7 @@ export function createRaft(settings: RaftSettings): GoRaft {
  * not yet started. Entries up to the commit index of the conf file come out of `nextCommitted`:
  * the owner applies them, and adds the peers they name, before it starts the member.
  *
- * Source: etcd v0.4.9, goraft, server.go, Init; spec/etcd-0.4.md, sections 2 and 5.
+ * Source: etcd v0.4.9, goraft, server.go, Init.
  */
 export function restoreRaft(settings: RaftSettings, records: RaftRecords): GoRaft {
   const log = createLog(records.startIndex, records.startTerm)
@@ -186,7 +186,7 @@ export function takeEffect(raft: GoRaft): Effect | undefined {
  * owner applies it, answers its ticket, takes the effects and asks again: so the answer to a write
  * shows its own index even when later entries commit in the same step.
  *
- * Source: etcd v0.4.9, goraft, log.go, setCommitIndex; spec/etcd-0.4.md, section 13, S12.
+ * Source: etcd v0.4.9, goraft, log.go, setCommitIndex.
  */
 export function nextCommitted(raft: GoRaft): LogEntry | undefined {
   if (raft.commitIndex === raft.commitTarget) return undefined

@@ -5,10 +5,10 @@ import { reach } from './progress.ts'
 import { emit, type GoRaft, type Progress } from './raft.ts'
 import { adoptTerm, armElection, panic, quorumOf } from './role.ts'
 
-/** Entries in one append, unless it begins at the very start of the log. Source: spec section 5. */
+/** Entries in one append, unless it begins at the very start of the log. Source: goraft. */
 const ENTRIES_PER_APPEND = 2000
 
-/** Back-off of heartbeat warnings stops rising here. Source: spec section 5. */
+/** Back-off of heartbeat warnings stops rising here. Source: goraft. */
 const LONGEST_BACKOFF_SECONDS = 15
 
 /** A tick: sends one append, or keeps the tick while an outcome is outstanding. */
@@ -112,7 +112,7 @@ function appendMessage(raft: GoRaft, progress: Progress): AppendRequest {
  * Handles the answer to an append. Answers to anything but the outstanding one are lost.
  *
  * Source: etcd v0.4.9, goraft, peer.go, sendAppendEntriesRequest, and server.go,
- * processAppendEntriesResponse; spec section 5.
+ * processAppendEntriesResponse.
  */
 export function handleAppendReply(
   raft: GoRaft,

@@ -23,7 +23,7 @@ const UNNOTED = { seconds: 0, isKept: false } as const
 /**
  * All leases of a member, a pure core: times are handed in, in microseconds.
  *
- * Source: etcd v3.4.23, lease/lessor.go; spec/etcd-v3.md, 10.
+ * Source: etcd v3.4.23, lease/lessor.go.
  */
 export interface Leases {
   readonly byId: Map<LeaseId, Lease>

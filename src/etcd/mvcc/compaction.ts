@@ -9,7 +9,7 @@ import type { Refused } from './response.ts'
  *
  * @param keepsLatest False: the last ones go, too, and their keys with them.
  *
- * Source: etcd v3.4.23, mvcc/kvstore.go, Compact; mvcc/key_index.go, compact; spec/etcd-v3.md, 8.
+ * Source: etcd v3.4.23, mvcc/kvstore.go, Compact; mvcc/key_index.go, compact.
  */
 export function compactTo(store: Mvcc, revision: number, keepsLatest = true): Refused | undefined {
   if (revision <= store.compacted) return { refused: 'compacted' }

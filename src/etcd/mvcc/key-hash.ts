@@ -33,7 +33,7 @@ export interface KeyHash {
  *
  * @param revision 0: the present one.
  *
- * Source: etcd v3.4.23, mvcc/kvstore.go, HashByRev; spec/etcd-v3.md, 12.4.
+ * Source: etcd v3.4.23, mvcc/kvstore.go, HashByRev.
  */
 export function hashKeys(store: Mvcc, revision: number): KeyHash | Refused {
   const { compacted, changes } = store

@@ -1,4 +1,4 @@
-/** As the end of a range: all keys from its beginning on. Source: spec/etcd-v3.md, 3.1. */
+/** As the end of a range: all keys from its beginning on. */
 export const TO_THE_END = '\0'
 
 /** Keys from one on; without an end this one key. */

@@ -9,7 +9,7 @@ import { cloneOrder, createOrder, type KeyOrder, noteKey } from './key-index.ts'
 /**
  * A key space with its history. Its owner changes it by the functions of this folder.
  *
- * Source: etcd v3.4.23, mvcc/kvstore.go; spec/etcd-v3.md, 3.
+ * Source: etcd v3.4.23, mvcc/kvstore.go.
  */
 export interface Mvcc {
   /** Of the last request that changed a key; 1 at the beginning. */

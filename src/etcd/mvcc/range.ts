@@ -42,7 +42,7 @@ export function keysAt(store: Mvcc, range: KeyRange, revision: number): readonly
  * @param present The revision that counts as the present one: within a transaction that has written, the
  * next.
  *
- * Source: etcd v3.4.23, etcdserver/apply.go, applierV3backend.Range; spec/etcd-v3.md, 4.
+ * Source: etcd v3.4.23, etcdserver/apply.go, applierV3backend.Range.
  */
 export function readRange(
   store: Mvcc,

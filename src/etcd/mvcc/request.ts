@@ -2,7 +2,7 @@ import type { Int64Text } from './event.ts'
 import type { KeyRange } from './key-range.ts'
 
 // Requests as the cores read them. Enumerations are numbers, since clients may send any. Names and meaning:
-// etcd v3.4.23, etcdserver/etcdserverpb/rpc.proto; spec/etcd-v3.md, 4 to 8.
+// etcd v3.4.23, etcdserver/etcdserverpb/rpc.proto.
 
 /** How a range is sorted. */
 export const SORT_ORDER = { NONE: 0, ASCEND: 1, DESCEND: 2 } as const

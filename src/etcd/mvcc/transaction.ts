@@ -27,7 +27,7 @@ export type LeaseCheck = (lease: Int64Text) => boolean
 /**
  * Carries out a put, the lease checked before the key.
  *
- * Source: etcd v3.4.23, etcdserver/apply.go, applierV3backend.Put; spec/etcd-v3.md, 5.
+ * Source: etcd v3.4.23, etcdserver/apply.go, applierV3backend.Put.
  */
 export function applyPut(
   writing: Writing,
@@ -71,7 +71,7 @@ export interface Broken {
 /**
  * Carries out a transaction. The way through all its branches is fixed first, then checked, then gone.
  *
- * Source: etcd v3.4.23, etcdserver/apply.go, applierV3backend.Txn; spec/etcd-v3.md, 7.2 and 21.
+ * Source: etcd v3.4.23, etcdserver/apply.go, applierV3backend.Txn.
  */
 export function applyTransaction(
   writing: Writing,
@@ -112,7 +112,7 @@ function choose(store: Mvcc, request: TxnRequest): Way {
  * Whether a comparison holds for all keys of its range; a missing key counts as zeros, and has no value
  * that could be compared.
  *
- * Source: etcd v3.4.23, etcdserver/apply.go, applyCompare and compareKV; spec/etcd-v3.md, 7.1.
+ * Source: etcd v3.4.23, etcdserver/apply.go, applyCompare and compareKV.
  */
 function holds(store: Mvcc, wanted: Compare): boolean {
   const found = keysAt(store, wanted, store.revision)

@@ -2,7 +2,7 @@ import { NONE } from './event.ts'
 import type { DeleteRangeRequest, PutRequest, RequestOp, TxnRequest } from './request.ts'
 import type { KeyRefusal } from './response.ts'
 
-// What requests are refused for before anybody looks at the keys: spec/etcd-v3.md, 7.3.
+// Request validation that does not depend on the stored keys.
 
 /** Why a put is malformed; undefined when it is not. Source: etcd v3.4.23, v3rpc/key.go, checkPutRequest. */
 export function malformedPut(request: PutRequest): KeyRefusal | undefined {

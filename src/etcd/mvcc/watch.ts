@@ -27,7 +27,7 @@ export interface History {
  * The changes of a range from a revision on, of so many revisions with any of them; none is cut in two. Kinds of
  * changes count that are of no interest, too.
  *
- * Source: etcd v3.4.23, mvcc/watcher_group.go, eventBatch.add; spec/etcd-v3.md, 9.
+ * Source: etcd v3.4.23, mvcc/watcher_group.go, eventBatch.add.
  */
 export function historyFrom(
   { changes, revision }: Mvcc,

@@ -36,7 +36,7 @@ const KINDS = {
   'forget-leader': 'request',
 } as const
 
-/** What a message is about; meanings stand in spec/raft.md, section 2. */
+/** The message type. Source: etcd-io/raft, raftpb/raft.proto, MessageType. */
 export type MessageKind = keyof typeof KINDS
 
 /** What a kind of message is between nodes. */
@@ -59,8 +59,7 @@ export interface Snapshot {
  * One message. Immutable; entries and snapshot are shared by sender and receivers.
  *
  * All kinds have one shape, so that the code which handles every message of a simulation stays
- * monomorphic (spec/kernel-performance.md, section 10); fields a kind does not use hold 0, '' or
- * undefined. Meaning per kind: spec/raft.md, section 2.
+ * monomorphic; fields a kind does not use hold 0, '' or undefined.
  */
 export interface Message {
   readonly kind: MessageKind

@@ -19,7 +19,7 @@ import { becomeFollower } from './role.ts'
 import { stepRaft } from './step.ts'
 import { memberOf } from './tracker.ts'
 
-// What an owner hands in. What it takes out stands in hand-out.ts, copies in create.ts.
+// What an owner hands in. What it takes out stands in raw-node.ts, copies in create.ts.
 
 /**
  * Lets time pass.

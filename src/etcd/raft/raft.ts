@@ -4,26 +4,26 @@
  * **The idea.** A node (`Raft`) is plain data. It sees no clock, no network, no disk and no chance: its
  * owner hands in ticks as counts, messages, and what storage holds, and takes out a `Ready`: what to
  * write, what to send, what to apply. An owner calls `createRaft` and `clone` (`create.ts`), the functions
- * of `node.ts` (in) and `hand-out.ts` (out), and may keep its log in a `MemoryStorage`; everything else in
+ * of `node.ts` (in) and `raw-node.ts` (out), and may keep its log in a `MemoryStorage`; everything else in
  * this folder serves them.
  *
  * **The life of a proposal.** `propose` steps a `prop` message into the leader (`propose.ts`): entries get
  * term and index, go to the unstable end of the log (`log.ts`, `unstable.ts`), and as an `app` message to
  * every peer (`replicate.ts`) as far as its progress allows (`progress.ts`). The next `Ready` hands the
- * entries out to be written and the messages to be sent. A follower (`follow.ts`) appends what fits its log
- * and answers; its answer leaves only after the entries are durable. The leader (`acknowledge.ts`) counts
+ * entries out to be written and the messages to be sent. A follower (`follower.ts`) appends what fits its log
+ * and answers; its answer leaves only after the entries are durable. The leader (`leader-responses.ts`) counts
  * (`quorum.ts`), commits what a quorum has and what is of its own term (`commit.ts`), tells the peers, and
  * the next `Ready` hands the entries out to be applied.
  *
  * **Who leads.** `election.ts`: a follower whose election timer runs out asks for votes, first without
  * consequences if pre-vote is on. `step.ts` settles terms before any message is handled, and then gives it to
- * the role. `transfer.ts` hands leadership over, `reads.ts` answers linearizable reads without a log entry,
+ * the role. `transfer.ts` hands leadership over, `read-index.ts` answers linearizable reads without a log entry,
  * `membership.ts` changes who belongs to the cluster - one voter at a time, or through a joint configuration
  * (`changer.ts`) - when such an entry is *applied*.
  *
  * **What may differ.** Each choice that safety hangs on, and each in which etcd 3.4 differs from today's
  * library, is one member of `rules.ts`, handed in with the options: `raftRules`, `raftRules34`, or either with
- * something broken on purpose. **What happens** is told to an optional observer as typed values (`observation.ts`);
+ * something broken on purpose. **What happens** is told to an optional observer as typed values (`trace-events.ts`);
  * wordings are somebody else's.
  *
  * **Numbers.** Ids are 1..2^53-3, 0 is nobody. Terms begin at 0, the first entry has index 1. Ticks are
@@ -32,7 +32,7 @@
  *
  * **When it cannot go on** a node throws a `RaftPanic` (`panic.ts`) where etcd's library panics.
  *
- * Source: etcd-io/raft at cdfbeed3, raft.go; spec/raft.md. Etcd v3.4.23, raft/; spec/raft-3.4.md.
+ * Source: etcd-io/raft at cdfbeed3, raft.go. Etcd v3.4.23, raft/.
  */
 
 import type { RaftConfig, Surroundings } from './config.ts'

@@ -45,5 +45,5 @@ export interface Ready {
   readonly mustSync: boolean
 }
 
-/** Why a call was refused; nothing changed then. Wordings: spec/raft-interaction-language.md, 7. */
+/** Why a call was refused; nothing changed then. */
 export type Refusal = 'proposal-dropped' | 'local-message' | 'peer-not-found'

@@ -110,7 +110,7 @@ interface Bookkeeping {
   readonly handsOutAgain: boolean
 }
 
-/** Raft as etcd's library has it today. Source: etcd-io/raft, raft.go; spec/raft.md. */
+/** Raft as etcd's library has it today. Source: etcd-io/raft, raft.go. */
 export const raftRules: RaftRules = {
   answersOldTerms: true,
   majority: (voters) => (voters >> 1) + 1,
@@ -157,8 +157,7 @@ export const raftRules: RaftRules = {
 /**
  * Raft as the library inside etcd 3.4 has it. Not for asynchronous mode, which came later.
  *
- * Source: etcd v3.4.23, raft/raft.go, log.go, log_unstable.go, read_only.go, tracker/progress.go;
- * spec/raft-3.4.md.
+ * Source: etcd v3.4.23, raft/raft.go, log.go, log_unstable.go, read_only.go, tracker/progress.go.
  */
 export const raftRules34: RaftRules = {
   ...raftRules,

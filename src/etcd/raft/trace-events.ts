@@ -22,8 +22,7 @@ type Log = {
 type Restored = { commit: number; lastIndex: number; lastTerm: number; snapshot: Snapshot }
 
 /**
- * What is told beside each kind, in the order of spec/raft-interaction-language.md, section 6, where each
- * has its line of upstream's log.
+ * The fields of each kind of trace event. Each kind corresponds to one of upstream's log lines.
  */
 interface Facts {
   'switched-configuration': Membership

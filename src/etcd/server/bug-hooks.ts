@@ -68,7 +68,7 @@ interface MembershipRules {
   readonly tellsOfRemovals: boolean
 }
 
-/** Source: etcd v3.4.23, etcdserver/raft.go, server.go, v3_server.go, api/v2http/client.go; spec/etcd-v2.md. */
+/** Source: etcd v3.4.23, etcdserver/raft.go, server.go, v3_server.go, api/v2http/client.go. */
 export const REAL_MEMBER_RULES: MemberRules = {
   sendsUnsaved: (isLeader) => isLeader,
   appliesUnsaved: false,

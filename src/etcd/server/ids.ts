@@ -30,7 +30,7 @@ function withoutZeros(hex: string): HexId {
  * @param peerUrls In any order.
  * @param token `--initial-cluster-token`, or the discovery URL exactly as given.
  *
- * Source: etcd v3.4.23, etcdserver/api/membership/member.go, NewMember; spec/etcd-v2.md, 2.
+ * Source: etcd v3.4.23, etcdserver/api/membership/member.go, NewMember.
  */
 export function foundingMemberId(peerUrls: readonly string[], token: string): HexId {
   return leadingId([...peerUrls].sort(compareBytes).join('') + token)

@@ -9,7 +9,7 @@ export type Level = 'D' | 'I' | 'N' | 'W' | 'E' | 'C'
  * Prints a line to the journal by the machine's own wall clock, as etcd 3.4's classic logger does:
  * `2026-11-23 17:21:53.556012 I | etcdserver: text`.
  *
- * Source: coreos/pkg capnslog, formatters.go, PrettyFormatter; spec/etcd-v2.md, 16.
+ * Source: coreos/pkg capnslog, formatters.go, PrettyFormatter.
  */
 export function say(system: System, level: Level, source: string, text: string): void {
   const line = `${level} | ${source}: ${text}`

@@ -31,7 +31,7 @@ const MOST_POLLS = 100
 /**
  * Starts Raft and everything around it.
  *
- * Source: etcd v3.4.23, etcdserver/server.go, NewServer and Start; spec/etcd-v2.md, 3.
+ * Source: etcd v3.4.23, etcdserver/server.go, NewServer and Start.
  */
 export function startMember(boot: Boot, plan: RaftPlan, system: System): Server {
   const { config } = boot

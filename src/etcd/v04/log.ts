@@ -9,7 +9,7 @@ export type Priority = 'INFO' | 'WARNING' | 'CRITICAL'
  * Prints a line to the journal in the format of etcd 0.4.9, with the machine's own wall clock:
  * `[etcd] Nov 23 17:21:53.556 INFO      | text`.
  *
- * Source: etcd v0.4.9, log/log.go, with go-log's default format; spec/etcd-0.4.md, section 1.
+ * Source: etcd v0.4.9, log/log.go, with go-log's default format.
  */
 export function say(system: System, priority: Priority, text: string): void {
   system.log(`${priority.padEnd(9)} | ${text}`, dateLine)

@@ -7,7 +7,7 @@ import { cursor, film, picture } from './state.ts'
 /** The machine through whose eyes the stage is seen, with all that it heard; null for nobody's. */
 export const lens = signal<{ readonly name: string; readonly hearings: Hearings } | null>(null)
 
-/** After this long without a word nobody knows whether the other one lives; as in `hearing.ts`. */
+/** After this long without a word nobody knows whether the other one lives; as in `contact-intervals.ts`. */
 const SILENCE = 1_000_000
 
 /** The moment as the stage shows it: everything, or what one machine knows of it. */

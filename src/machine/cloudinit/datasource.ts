@@ -14,7 +14,7 @@ export interface Datasource {
  * Config drives, files, URLs and the kernel command line know no addresses at all: variables then come
  * from the environment, and are empty where that has none. Vagrant's setup writes 127.0.0.1 for both.
  *
- * Source: coreos-cloudinit 1.14, datasource/; spec/machine-config.md, section 5.
+ * Source: coreos-cloudinit 1.14, datasource/.
  */
 export const DATASOURCES: ReadonlyMap<string, Datasource> = new Map([
   ['ec2', known('ec2-metadata-service')],
@@ -53,7 +53,7 @@ export const INSTALLED_USER_DATA = '/var/lib/coreos-install/user_data'
  * @param provider A name of `DATASOURCES`.
  * @param path Of the file, for the provider "file".
  *
- * Source: coreos-cloudinit 1.14, units/; spec/machine-config.md, section 2.2.
+ * Source: coreos-cloudinit 1.14, units/.
  */
 export function unitOfProvider(provider: string, path: string): string {
   switch (provider) {

@@ -56,8 +56,7 @@ export const CHECKING: FetchStage = { kind: 'checking', checks: 0, waitedUs: 0 }
  * @param sources What the run may ask, at least one; the first that is available is taken.
  * @param nowUs On the machine's monotonic clock.
  *
- * Source: coreos-cloudinit 1.14, coreos-cloudinit.go, main and selectDatasource; spec/machine-config.md,
- * sections 2.2 and 5.
+ * Source: coreos-cloudinit 1.14, coreos-cloudinit.go, main and selectDatasource.
  */
 export function stepFetch(
   sources: readonly UserDataSource[],

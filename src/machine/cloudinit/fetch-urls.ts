@@ -13,7 +13,7 @@ const DIGITALOCEAN = 'http://169.254.169.254/metadata/v1'
  * Metadata services by provider; all other datasources are files or shared memory, but for those whose
  * URL a person gives (`TAKES_URL`).
  *
- * Source: coreos-cloudinit 1.14, datasource/metadata/; gce: spec/machine-config.md, section 5.
+ * Source: coreos-cloudinit 1.14, datasource/metadata/.
  */
 export const METADATA_SERVICES: ReadonlyMap<string, FetchUrls> = new Map([
   ['ec2', { userData: `${EC2}/user-data`, metaData: `${EC2}/meta-data/public-keys` }],

@@ -20,7 +20,7 @@ const LONGEST_PAUSE = seconds(5)
  *
  * @param attempt From 1.
  *
- * Source: Ignition 2.17, internal/resource/http.go; spec/machine-config.md, section 7.4.
+ * Source: Ignition 2.17, internal/resource/http.go.
  */
 export function runIgnition(
   source: UserDataSource | undefined,

@@ -20,7 +20,7 @@ const PAUSES = [seconds(1), seconds(2), seconds(4), seconds(5)] as const
 /**
  * One attempt of the metadata agent; when it gets an answer, the file is written.
  *
- * Source: Afterburn 5.4, src/retry (read: spec/machine-config.md, section 9).
+ * Source: Afterburn 5.4, src/retry.
  */
 export function continueMetadata(
   run: MetadataRun,

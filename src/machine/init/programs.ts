@@ -43,7 +43,7 @@ export function startProgram(
  *
  * Departures: an etcd 3.4 that has the API of etcd 2 plays etcd 2; the container's image is always there.
  *
- * Source: Flatcar, etcd-wrapper (read: spec/machine-config.md, section 6.1).
+ * Source: Flatcar, etcd-wrapper.
  */
 function environmentOf({ program, args, environment }: Command): ReadonlyMap<string, string> {
   if (program === 'etcd2') return new Map([...environment, ['ETCD_ENABLE_V2', 'true']])

@@ -48,8 +48,7 @@ const AGENTS = new Set(['coreos-metadata', 'afterburn'])
  * Afterburn never writes a name of `COREOS_CUSTOM_*`: those are what a site's own program writes, which a
  * drop-in puts in its place. What the platform does not tell is left out.
  *
- * Source: Afterburn 5.4, providers and docs/usage/attributes.md; coreos-metadata.service of Flatcar (read:
- * spec/machine-config.md, 9).
+ * Source: Afterburn 5.4, providers and docs/usage/attributes.md; coreos-metadata.service of Flatcar.
  */
 export function metadataFile(
   program: string,

@@ -84,7 +84,7 @@ function pathProblem(path: string, value: string): string | undefined {
  *
  * @param files Path to content, of everything on the machine that was not shipped with it.
  *
- * Source: systemd 252 (run), spec/machine-config.md, section 8.3.
+ * Source: systemd 252 (run).
  */
 export function expandCommand(
   { path, program, words }: CommandLine,

@@ -12,8 +12,7 @@ const QUOTED = /"((?:\\.?|[^"\\])*)(?:"|$)|'([^']*)(?:'|$)|\s/gs
  *
  * What follows a name that no variable can have is dropped.
  *
- * Source: systemd 252, basic/env-file.c, parse_env_file_internal (run: spec/machine-config.md, section
- * 8.3).
+ * Source: systemd 252, basic/env-file.c, parse_env_file_internal (run).
  */
 export function parseEnvironmentFile(text: string): ReadonlyMap<string, string> {
   const variables = new Map<string, string>()

@@ -119,7 +119,7 @@ export interface Exit {
 /**
  * Notes that a unit's process has ended; gives how its start or stop went, if one was under way.
  *
- * Source: systemd 252 (run), core/service.c; spec/machine-config.md, section 6.2.
+ * Source: systemd 252 (run), core/service.c.
  */
 export function endUnit(systemd: Supervisor, unit: Unit, exit: Exit): Progress {
   const { definition, state, process } = unit

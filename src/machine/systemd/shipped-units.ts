@@ -6,7 +6,7 @@ const FOLDER = '/usr/lib/systemd/system'
  * Unit files that come with the operating system, by path; in our own words, with what matters for a
  * simulation.
  *
- * Source: spec/machine-config.md, section 6 (CoreOS until 2017, Flatcar since 2021).
+ * Source: the unit files shipped with CoreOS (until 2017) and Flatcar (since 2021).
  */
 export const SHIPPED_UNITS: ReadonlyMap<string, string> = new Map([
   [

@@ -23,7 +23,7 @@ interface JoinedLine {
  * Reads a unit file or drop-in line by line. Of an unknown section only the header is told; the lines below it
  * give nothing.
  *
- * Source: systemd 252 (run), spec/machine-config.md, sections 8.1 and 8.2.
+ * Source: systemd 252 (run).
  */
 export function parseUnitFile(path: string, text: string): UnitLine[] {
   const lines: UnitLine[] = []

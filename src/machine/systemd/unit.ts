@@ -82,7 +82,7 @@ interface Loading {
  *
  * Departure: units of other kinds (targets, mounts, timers) are always there, and do nothing.
  *
- * Source: systemd 252 (run), spec/machine-config.md, section 8.
+ * Source: systemd 252 (run).
  */
 export function loadUnit(
   name: string,

@@ -22,7 +22,7 @@ export const TRUE_CLOCK: MachineClock = { driftPpm: 0, sinceUs: 0, monotonicUs: 
  * How much faster the monotonic clock runs, and with it all timers: by whole thousandths.
  *
  * Quartz is wrong by some ten parts per million. In dates that adds up; in a timeout it is less than what the
- * network takes now and then. A cluster whose timers keep in step all the same repeats itself, see world/quiet/quiet.ts.
+ * network takes now and then. A cluster whose timers keep in step all the same repeats itself, see docs/internals/fast-forward.md.
  */
 const timerDrift = ({ driftPpm }: MachineClock): number => driftPpm - (driftPpm % 1000)
 

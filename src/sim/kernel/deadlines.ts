@@ -10,8 +10,6 @@ import type { EventQueue } from './event-queue.ts'
  * Most deadlines are moved later again and again before they are due. That overwrites a field; the
  * entry wakes at the old time, finds the deadline later and goes back to sleep. What it wakes for is
  * not an event, so a history is the same as if every change had moved the entry.
- *
- * Source: spec/kernel-performance.md, section 5.
  */
 export class Deadlines<P> {
   /** Cause of the deadline that `isDue` found due last. */

@@ -39,8 +39,6 @@ export interface PendingEvent<P> extends Scheduled {
  * Time only moves forwards: `at` is the time of the last event popped, and nothing can be pushed
  * before it. The paths that every event takes are written out here, on fields of this object: as
  * calls to parts they took twice as long.
- *
- * Source: spec/kernel-performance.md, sections 1 and 10.
  */
 export class EventQueue<P> {
   /** Time of the event popped last; 0 before the first. */

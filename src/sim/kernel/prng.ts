@@ -24,8 +24,6 @@ interface Streams {
 /**
  * Chance as a function of (seed, stream, counter): the same name gives the same draws whatever else
  * was drawn, and in whatever order streams were first used. State is the counters.
- *
- * Source: spec/kernel-performance.md, section 2.
  */
 export class Chance {
   private streams: Streams

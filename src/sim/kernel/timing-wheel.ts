@@ -12,8 +12,6 @@ const TWO_32 = 4294967296
  * An event lies at the level of the highest base-256 digit in which its time differs from the
  * clock, in the bucket of that digit there. Lists are in no order, and end in -1. The home of
  * a slot is its bucket here.
- *
- * Source: spec/kernel-performance.md, section 1.
  */
 export class FarWheel {
   private readonly slots: EventSlots

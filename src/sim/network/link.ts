@@ -156,7 +156,7 @@ export function triesLeft(isDial: boolean, attempt: number): number {
  *
  * @param evenDials How often a dial is sent again before its pauses begin to double.
  *
- * Source: design.md, section 3; Linux, net/ipv4/tcp_timer.c, tcp_retransmit_timer.
+ * Source: Linux, net/ipv4/tcp_timer.c, tcp_retransmit_timer.
  */
 export function resendAfter(isDial: boolean, attempt: number, evenDials = 0): SimTime | undefined {
   if (triesLeft(isDial, attempt) <= 0) return undefined

@@ -7,8 +7,8 @@ import type { Endpoint, Headers, Method } from '../../sim/network/http.ts'
 import type { LinkFault } from '../../sim/network/link-faults.ts'
 
 // Where a new one belongs: a fault of links into `network/link-faults.ts`, anything else here. The compiler
-// then asks for what it does (`deeds/all.ts`; a fault of links needs nothing there), for its words in
-// `explain/intervention-words.ts`, and for the word of stories in `scenario/steps/`.
+// then asks for what it does (`actions/registry.ts`; a fault of links needs nothing there), for its words in
+// `render/format-action.ts`, and for the word of stories in `scenario/steps/`.
 
 /**
  * Everything an outsider can do to a world. Hosts are machine names, "discovery" or "operator".
@@ -196,7 +196,7 @@ export type Act =
       /** Names what it prints, as a request's does its answer. */
       readonly id: string
       readonly via: string
-      /** The words behind `etcdctl`; `$name` is the id of a member or lease, see `named-ids.ts`. */
+      /** The words behind `etcdctl`; `$name` is the id of a member or lease, see `id-variables.ts`. */
       readonly args: readonly string[]
       /** Standard input; empty for none. */
       readonly input: string
@@ -229,5 +229,5 @@ export type Act =
   | { readonly kind: 'send'; readonly id: string; readonly body: string | null }
   /** The client of a relayed request closes its connection; nothing happens when it has its answer. */
   | { readonly kind: 'hang-up'; readonly id: string }
-  /** Turns a bug switch on (`bug/`), for decisions taken from now on. */
+  /** Turns a bug switch on (`world/bugs/`), for decisions taken from now on. */
   | { readonly kind: 'bug'; readonly name: string }

@@ -172,7 +172,7 @@ export class Core implements NetworkPort {
 
   /**
    * Ends a round. While nothing new happens, chance goes round: each round draws what the one before drew.
-   * So a cluster that idles comes back to the same state, but for its clocks and counters; see quiet.ts.
+   * So a cluster that idles comes back to the same state, but for its clocks and counters; see fast-forward.ts.
    * Where packets are lost by chance no round is like the other.
    */
   private endRound(): void {

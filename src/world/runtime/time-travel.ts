@@ -23,7 +23,7 @@ interface Checkpoint<S extends ForkableSink> {
   readonly sink: S
 }
 
-/** Events between checkpoints until their cost has been measured; see spec/kernel-performance.md, section 7. */
+/** Events between checkpoints until their cost has been measured. */
 const USUAL_SPACING = 8192
 const LEAST_SPACING = 256
 const MOST_SPACING = 65_536

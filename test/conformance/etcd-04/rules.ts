@@ -1,12 +1,12 @@
 /**
  * How a recorded run becomes comparable with a simulated one. Each rule has its reason; none names a
- * recording. Numbers (R1 ...) are those of spec/comparison-rules.md, in their order.
+ * recording. Numbers (R1 ...) refer to docs/internals/conformance.md.
  */
 
 /** R1: median time from a start to the first journal line, where none was recorded. */
 export const TYPICAL_START_MS = 6
 
-// R2, chance as input: recorded-chance.ts and listing-order.ts. A recorded order that no draw gives
+// R2, chance as input: recorded-draws.ts and listing-order.ts. A recorded order that no draw gives
 // is a failure.
 
 /** R3: packet filters were in place before the recorded step; one rule took up to 12 ms. */

@@ -2,7 +2,7 @@ import { type Micros, ms, seconds } from '../../../src/base/time.ts'
 
 /**
  * How a recorded run becomes comparable with a simulated one. Each rule has its reason; none names a
- * recording. Numbers (E1 ...) are those of spec/comparison-rules.md, in their order.
+ * recording. Numbers (E1 ...) refer to docs/internals/conformance.md.
  */
 
 /** E4: the registry was up and had a leader when a recording began: the world begins earlier. */

@@ -1,7 +1,7 @@
 import { seconds } from '../../../src/base/time.ts'
 import type { Simulation } from '../../../src/index.ts'
 
-/** One step of a recorded session; see test/fixtures/README.md. */
+/** One step of a recorded session; see test/fixtures/v3-etcdctl/README.md. */
 export interface SessionStep {
   readonly does: string
   readonly args?: readonly string[]

@@ -19,7 +19,7 @@ const nested = (...success: RequestOp[]): RequestOp => ({
   requestTxn: { compare: [], success, failure: [] },
 })
 
-/** Source: spec/etcd-v3.md, 7.3, and the recording txn-rules. */
+/** Source: the recording txn-rules. */
 test.each([
   ['two puts of one key', [put('a'), put('a')], 'duplicate-key'],
   ['a put in a range that is deleted', [remove('a', 'c'), put('b')], 'duplicate-key'],

@@ -12,7 +12,7 @@ function handle(member: Member): Message[] {
   return member.hasReady() ? member.handleReady() : []
 }
 
-// Source: spec/raft.md, section 17; rawnode.go; raft.go, MsgStorageAppendResp.
+// Source: rawnode.go; raft.go, MsgStorageAppendResp.
 describe('with asynchronous writes', () => {
   test('votes and acknowledgements leave when their write is done', () => {
     const member = lone({ options })

@@ -52,7 +52,7 @@ const add = (node: number): ConfOperation => ({ kind: 'add-node', node })
 const learn = (node: number): ConfOperation => ({ kind: 'add-learner-node', node })
 const remove = (node: number): ConfOperation => ({ kind: 'remove-node', node })
 
-// Source: spec/raft.md, section 16.4; confchange/confchange.go, TestConfChangeQuick.
+// Source: confchange/confchange.go, TestConfChangeQuick.
 test('entering and leaving a joint configuration gives what single changes give', () => {
   fc.assert(
     fc.property(fc.array(operation, { minLength: 1, maxLength: 6 }), (operations) => {

@@ -11,7 +11,7 @@ function pass(member: Member, ticks: number): string[] {
   return sketch(member.settle())
 }
 
-// Source: spec/raft.md, section 6.7; raft.go, MsgCheckQuorum.
+// Source: raft.go, MsgCheckQuorum.
 describe('a leader that checks its quorum', () => {
   test('steps down at its term once it heard nobody for a whole election timeout', () => {
     const member = loneLeader(OPTIONS)
@@ -72,7 +72,7 @@ describe('a leader that checks its quorum', () => {
   })
 })
 
-// Source: spec/raft.md, section 5.2; raft.go, Step.
+// Source: raft.go, Step.
 describe('the lease of a voter', () => {
   const last = { index: 2, logTerm: 1 }
   /** Election timeouts are drawn much longer than the lease. */

@@ -11,7 +11,7 @@ function start(options: Partial<RaftConfig>) {
   })
 }
 
-// Source: spec/raft.md, section 3; raft.go, Config.validate.
+// Source: raft.go, Config.validate.
 test.each<[string, Partial<RaftConfig>]>([
   ['no id', { id: 0 }],
   ['the id of the append thread', { id: APPEND_THREAD }],

@@ -16,7 +16,7 @@ function pass(member: Member, ticks: number): string[] {
   return sketch(member.settle())
 }
 
-// Source: spec/raft.md, section 4; etcd-io/raft, raft.go, tickElection.
+// Source: etcd-io/raft, raft.go, tickElection.
 describe('election timeouts', () => {
   test('a follower campaigns at the tick its drawn timeout ends, not before', () => {
     const member = lone({ options: { electionTicks: 10 } })
@@ -82,7 +82,7 @@ describe('election timeouts', () => {
   })
 })
 
-// Source: spec/raft.md, section 6.3; raft.go, Step, case MsgVote.
+// Source: raft.go, Step, case MsgVote.
 describe('a voter', () => {
   const grant = ['1>2 vote-resp t5']
   const refusal = ['1>2 vote-resp t5 no 0']
@@ -165,7 +165,7 @@ describe('a voter', () => {
   })
 })
 
-// Source: spec/raft.md, section 6; raft.go, hup, campaign, stepCandidate.
+// Source: raft.go, hup, campaign, stepCandidate.
 describe('a candidate', () => {
   const start = (terms: readonly number[] = []) => {
     const member = lone({ terms })

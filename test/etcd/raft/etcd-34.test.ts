@@ -17,7 +17,7 @@ const UPDATE_2: ConfChange = {
   context: '',
 }
 
-// Source: spec/raft-3.4.md, numbers 2 and 14; etcd 3.4, raft/raft.go.
+// Source: etcd 3.4, raft/raft.go.
 describe('with the rules of etcd 3.4', () => {
   test('a single voter leads and commits within campaign', () => {
     const member = lone({ confState: confStateOf([1]), options: ETCD_34 })

@@ -32,7 +32,6 @@ function elected(member: Member): Member {
   return member
 }
 
-// Source: spec/raft.md, sections 9 to 11.
 describe('a probed peer', () => {
   test('gets one append, and the next after a heartbeat response', () => {
     const member = elected(lone({ confState: confStateOf([1, 2]) }))
@@ -123,7 +122,7 @@ describe('the window', () => {
   })
 })
 
-// Encoded size of an entry: spec/raft.md, section 7; protobuf of kind, term, index and data.
+// Encoded size of an entry: protobuf of kind, term, index and data.
 describe('maxSizePerMessage', () => {
   const bulk = 'x'.repeat(100)
 
@@ -158,7 +157,7 @@ describe('maxSizePerMessage', () => {
   })
 })
 
-// Source: spec/raft.md, section 8; raft.go, increaseUncommittedSize.
+// Source: raft.go, increaseUncommittedSize.
 describe('maxUncommittedSize', () => {
   test('refuses what exceeds it, until the tail is applied', () => {
     const member = pair({ maxUncommittedSize: 10 })
@@ -200,7 +199,7 @@ describe('maxUncommittedSize', () => {
   })
 })
 
-// Source: spec/raft.md, section 7; raft.go, log.go, nextCommittedEnts.
+// Source: raft.go, log.go, nextCommittedEnts.
 describe('maxCommittedSizePerReady', () => {
   const entries = entriesOf(3, [2, 2, 2, 2, 2], 'x'.repeat(100))
   const app = { kind: 'app', from: 2, term: 2, index: 2, logTerm: 1, entries, commit: 7 } as const

@@ -5,7 +5,7 @@ import type { Snapshot } from '../../../src/etcd/raft/message.ts'
 import type { HardState, Ready } from '../../../src/etcd/raft/ready.ts'
 import { FOUNDING_INDEX, FOUNDING_TERM, type Member, type Watcher } from './member.ts'
 
-/** What must hold of every history. Source: spec/raft.md, section 20. */
+/** What must hold of every history. */
 export type Law =
   | 'election-safety'
   | 'log-matching'

@@ -42,7 +42,7 @@ function kindsOfLog(member: Member): string[] {
     .map(({ kind, change }) => `${kind} ${change === undefined ? '' : change.operations.length}`)
 }
 
-// Source: spec/raft.md, section 16.2; raft.go, stepLeader, MsgProp.
+// Source: raft.go, stepLeader, MsgProp.
 describe('a proposed change', () => {
   const suggest = (member: Member, change: ConfChange) => {
     proposeConfChange(member.raft, 'conf-change-v2', change)
@@ -97,7 +97,6 @@ describe('a proposed change', () => {
   })
 })
 
-// Source: spec/raft.md, sections 16.3 and 16.7.
 describe('a joint configuration', () => {
   const replaceAll = [add(4), add(5), remove(2), remove(3)]
 
@@ -200,7 +199,7 @@ describe('a joint configuration', () => {
   })
 })
 
-// Source: spec/raft.md, section 16.5; raft.go, switchToConfig.
+// Source: raft.go, switchToConfig.
 describe('after a change', () => {
   test('a smaller quorum commits what waited', () => {
     const cluster = new Cluster({ voters: [1, 2, 3, 4] })

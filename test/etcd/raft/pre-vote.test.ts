@@ -3,7 +3,6 @@ import { campaign } from '../../../src/etcd/raft/node.ts'
 import { Cluster } from './cluster.ts'
 import { hand, lone, sketch } from './single-node.ts'
 
-// Source: spec/raft.md, sections 6.2 and 6.6.
 describe('with pre-votes', () => {
   const preVote = { preVote: true }
 

@@ -28,7 +28,7 @@ function replicating(): Progress {
   return made
 }
 
-// Source: spec/raft.md, section 10; tracker/progress.go.
+// Source: tracker/progress.go.
 describe('a state', () => {
   test('of probing begins behind what was acknowledged, and lowers what the peer was told', () => {
     const probed = replicating()

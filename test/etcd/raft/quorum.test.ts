@@ -6,7 +6,7 @@ import { raftRules } from '../../../src/etcd/raft/rules.ts'
 const INDEXES = fc.array(fc.nat({ max: 20 }), { minLength: 1, maxLength: 15 })
 const VOTES = fc.array(fc.constantFrom(true, false, undefined), { minLength: 1, maxLength: 9 })
 
-// Source: spec/raft.md, section 12; quorum/majority.go and joint.go.
+// Source: quorum/majority.go and joint.go.
 test('a majority has acknowledged the index, and none has a higher one', () => {
   fc.assert(
     fc.property(INDEXES, (indexes) => {

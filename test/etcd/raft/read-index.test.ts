@@ -23,7 +23,7 @@ function echo(member: Member, from: number, context: string) {
   return hand(member, { kind: 'heartbeat-resp', from, term: 2, context })
 }
 
-// Source: spec/raft.md, section 13; read_only.go.
+// Source: read_only.go.
 describe('a safe read', () => {
   test('is answered with the commit index of its time once a majority confirms the leader', () => {
     const member = settledLeader()
@@ -248,7 +248,7 @@ function proposal(data: string) {
   return { kind: 'normal', term: 0, index: 0, data, change: undefined } as const
 }
 
-// Source: spec/raft-3.4.md, section 3; etcd v3.4.23, raft/read_only.go.
+// Source: etcd v3.4.23, raft/read_only.go.
 describe('a safe read by token', () => {
   test('is confirmed with all before it, and not with those behind it', () => {
     const member = settledLeader({ rules: raftRules34 })

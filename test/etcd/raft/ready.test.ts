@@ -8,7 +8,7 @@ import { acknowledge, entriesOf, hand, lone, loneLeader, sketch, stepOnly } from
 
 const PEERS = [1, 2, 3].map((id) => ({ id, context: '' }))
 
-// Source: spec/raft.md, section 18; rawnode.go.
+// Source: rawnode.go.
 describe('a Ready', () => {
   test('that an owner keeps never changes, even if it was empty', () => {
     const member = lone({ confState: confStateOf([1]) })
@@ -155,7 +155,7 @@ describe('a Ready', () => {
   })
 })
 
-// Source: spec/raft.md, section 2; rawnode.go, Step.
+// Source: rawnode.go, Step.
 describe('step', () => {
   const local: readonly MessageKind[] = [
     'hup',

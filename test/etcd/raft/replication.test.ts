@@ -9,7 +9,7 @@ function say(member: Member, data: string): string[] {
   return sketch(member.settle())
 }
 
-// Source: spec/raft.md, sections 7 and 12; raft.go, handleAppendEntries; log.go, maybeAppend.
+// Source: raft.go, handleAppendEntries; log.go, maybeAppend.
 describe('a follower', () => {
   const app = { kind: 'app', from: 2, term: 2 } as const
 
@@ -92,7 +92,7 @@ describe('a follower', () => {
   })
 })
 
-// Source: spec/raft.md, section 12; raft.go, maybeCommit.
+// Source: raft.go, maybeCommit.
 describe('a leader commits', () => {
   test('what a majority, itself included, has written', () => {
     const member = loneLeader()
@@ -190,7 +190,6 @@ describe('a leader', () => {
   })
 })
 
-// Source: spec/raft.md, section 8.
 describe('a proposal', () => {
   test('at a follower goes to its leader, at a term of its own', () => {
     const member = lone()

@@ -15,7 +15,7 @@ function stored(commit: number, terms: readonly number[]) {
 
 const surroundings = { drawElectionTimeout: (ticks: number) => ticks, observe: undefined }
 
-// Source: spec/raft.md, section 3; raft.go, newRaft.
+// Source: raft.go, newRaft.
 describe('a member that starts', () => {
   test('keeps term, vote and commit', () => {
     const member = lone({ terms: [2, 2], hardState: { term: 5, vote: 2, commit: 3 } })

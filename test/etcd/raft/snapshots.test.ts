@@ -28,7 +28,7 @@ function compactedLeader(options: Parameters<typeof loneLeader>[0] = {}): Member
 
 const refusal = { kind: 'app-resp', from: 3, term: 2, index: 2, isRejected: true } as const
 
-// Source: spec/raft.md, sections 11 and 14; raft.go, maybeSendSnapshot.
+// Source: raft.go, maybeSendSnapshot.
 describe('a leader', () => {
   test('sends a snapshot to an active peer that needs compacted entries', () => {
     const member = compactedLeader()
@@ -130,7 +130,7 @@ describe('a leader', () => {
   })
 })
 
-// Source: spec/raft.md, section 14; raft.go, restore.
+// Source: raft.go, restore.
 describe('a follower', () => {
   const snap = { kind: 'snap', from: 2, term: 2 } as const
 

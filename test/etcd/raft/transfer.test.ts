@@ -16,7 +16,7 @@ function settledLeader(options: Parameters<typeof loneLeader>[0] = {}): Member {
   return member
 }
 
-// Source: spec/raft.md, section 15; raft.go, MsgTransferLeader.
+// Source: raft.go, MsgTransferLeader.
 describe('a transfer', () => {
   test('tells a target that is up to date to campaign at once', () => {
     expect(transfer(settledLeader(), 2)).toEqual(['1>2 timeout-now t2'])
@@ -134,7 +134,7 @@ describe('a transfer', () => {
   })
 })
 
-// Source: spec/raft.md, section 15; raft.go, MsgForgetLeader.
+// Source: raft.go, MsgForgetLeader.
 describe('forgetting the leader', () => {
   test('frees the vote, keeps term and timeout, and ends with the next heartbeat', () => {
     const member = lone()

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../src/base/time.ts'
 import { Lab } from './lab.ts'
 
-// The discovery service's own cluster of three: spec/etcd-0.4.md, sections 3 and 11 (20).
+// The discovery service's own cluster of three.
 
 const STORAGES = ['discovery', 'discovery-2', 'discovery-3']
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../src/base/time.ts'
 import { Lab } from './lab.ts'
 
-// spec/etcd-0.4.md, sections 8 and 13; measured in the recording quorum-loss-ttl.
+// Source: test/fixtures/etcd-0.4/quorum-loss-ttl.json.
 
 test('a leader without a quorum writes its clock once, and again as soon as that is committed', () => {
   const lab = new Lab()

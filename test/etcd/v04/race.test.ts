@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
 import { Lab } from './lab.ts'
 
-// spec/etcd-0.4.md, section 10: "loser of a race, winner not yet listening"; section 13, S19.
+// A machine loses the bootstrap race while the winner is not yet listening.
 
 test('of machines that start at the same time one founds; losers may be refused once, and join', () => {
   let refusedOnce = 0

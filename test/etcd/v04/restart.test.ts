@@ -2,8 +2,6 @@ import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../src/base/time.ts'
 import { Lab, nameOf } from './lab.ts'
 
-// spec/etcd-0.4.md, section 2, RESTART, and section 13, S3.
-
 test('a returning member reads its log, names its peers, registers, joins once and starts', () => {
   const lab = new Lab()
   lab.cluster(3)

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../src/base/time.ts'
 import { Lab } from './lab.ts'
 
-// spec/etcd-0.4.md, sections 5 and 9: snapshots, the entries kept behind them, and their transfer.
+// Snapshots, the entries kept behind them, and their transfer.
 
 const OFTEN = { ETCD_SNAPSHOTCOUNT: '50' }
 

@@ -7,8 +7,6 @@ import {
 import { loadUnit } from '../../../src/machine/systemd/unit.ts'
 import { MACHINE } from './seed.ts'
 
-// spec/machine-config.md, section 2.2.
-
 test('each provider has its unit; metadata services share that of the OEM image', () => {
   const names = PROVIDER_NAMES.map((name) => [name, unitOfProvider(name, INSTALLED_USER_DATA)])
 

@@ -17,7 +17,6 @@ const etcdOf = (body: string) => {
   return optionVariables(schemaAt(['coreos', 'etcd']) as StructSchema, result.config.etcd)
 }
 
-// Spec 2.1.
 test.each([
   ['', 'empty'],
   ['#!/bin/sh', 'script'],
@@ -34,7 +33,6 @@ test.each([
   expect(classifyUserData(text)).toBe(kind)
 })
 
-// Spec 2.3.
 test.each([
   ['yes', { kind: 'bool', value: true }],
   ['Off', { kind: 'bool', value: false }],
@@ -167,7 +165,6 @@ describe('what the loader makes of values (spec 2.3, 4.3)', () => {
   })
 })
 
-// Spec 5.
 test.each([
   ['$private_ipv4:4001 # $public_ipv4', '10.0.0.1:4001 # '],
   ['a $private_ipv4$private_ipv4,$private_ipv4', 'a 10.0.0.1$private_ipv4,10.0.0.1'],

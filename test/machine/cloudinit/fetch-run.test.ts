@@ -4,8 +4,6 @@ import { ms, NEVER, seconds } from '../../../src/base/time.ts'
 import { CHECKING, type FetchStage, stepFetch } from '../../../src/machine/cloudinit/fetch-run.ts'
 import type { Fetch, UserDataSource } from '../../../src/machine/cloudinit/user-data-source.ts'
 
-// spec/machine-config.md, sections 2.2 and 5.
-
 const FETCH: Fetch = { url: 'http://s/', answer: 200, recoversAtUs: NEVER, mayBeMissing: true }
 
 const SOURCE: UserDataSource = {

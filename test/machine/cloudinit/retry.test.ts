@@ -8,8 +8,6 @@ import {
   pauseAfterAttempt,
 } from '../../../src/machine/cloudinit/retry.ts'
 
-// spec/machine-config.md, section 2.2.
-
 /** When a datasource that is never there is looked for, in microseconds after the first look. */
 function looks(): readonly number[] {
   const times = [0]

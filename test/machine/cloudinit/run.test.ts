@@ -6,8 +6,6 @@ import { World } from '../../../src/world/runtime/world.ts'
 import { Notes } from '../../etcd/v04/lab.ts'
 import { USER_DATA } from '../../support/seed-document.ts'
 
-// spec/machine-config.md, sections 2.2, 4.5, 4.6 and 5.
-
 const NO_DOCUMENT = { userData: null, userDataFile: null }
 
 /** A document that writes a file with the address it was given for a name. */

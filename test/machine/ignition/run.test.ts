@@ -10,8 +10,6 @@ import { World } from '../../../src/world/runtime/world.ts'
 import { Notes } from '../../etcd/v04/lab.ts'
 import { BUTANE_SEED } from './butane-seed.ts'
 
-// spec/machine-config.md, sections 6.1, 6.2, 7.4, 8.3, 8.4, 9 and 11.
-
 const ON_EC2 = BUTANE_SEED.replaceAll('COREOS_CUSTOM_PRIVATE_IPV4', 'COREOS_EC2_IPV4_LOCAL')
 const SITE = `${BUTANE_SEED}    - name: coreos-metadata.service
       dropins:

@@ -5,8 +5,6 @@ import { DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
 import { World } from '../../../src/world/runtime/world.ts'
 import { Notes } from '../../etcd/v04/lab.ts'
 
-// spec/machine-config.md, sections 2, 4, 5 and 6.
-
 const MACHINE_ID = '0d79b4791be9688332cc05367366551e'
 
 const GOOD = `#cloud-config

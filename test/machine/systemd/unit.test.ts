@@ -121,7 +121,6 @@ test.each([
   expect(splitWords(text)).toEqual(words)
 })
 
-// Spec 8.3, one case each.
 test.each([
   ['$A', ['1', '2']],
   ['$NONE', []],

@@ -7,8 +7,6 @@ const WORDS = /newURLs \[(.*?)\] should never fail/
 
 /**
  * A member was given an address that is none. All others end when they read it in their logs, whenever they start.
- *
- * Source: spec/etcd-v3.md, 21.
  */
 export const badPeerUrl: Suspect = (situation, symptoms) => {
   const ended = symptoms.filter(

@@ -52,7 +52,7 @@ function diagnose(machine: string, refusedAt: number, failures: readonly Failure
   }
 }
 
-/** The client tries each request twice. Source: spec/etcd-0.4.md, section 3. */
+/** The client tries each request twice. */
 const TRIES = 2
 
 function sayWhy({ failure }: Failure): string {

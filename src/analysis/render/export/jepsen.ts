@@ -7,7 +7,7 @@ import { keyCallOf, type RegisterCall, textOf } from './register-call.ts'
  * compare-and-swaps and reads by a quorum, of both versions' keys. Keys that end, or that are used as more than a
  * register, are left out. `etcdsim check` reads it again. A process whose answer is unknown never comes back.
  *
- * Source: jepsen.history; spec/trace-formats.md, 6.3.
+ * Source: jepsen.history.
  */
 export function* renderJepsen(events: Iterable<Recorded>): Generator<string> {
   const others = noRegisters(events)

@@ -4,7 +4,7 @@ import type { Entry } from './entry.ts'
 /**
  * Bytes of an entry as etcd encodes it: what limits the size of appends and of what is applied at once.
  *
- * Source: etcd-io/raft, raftpb/raft.proto, Entry; spec/raft.md, 7.
+ * Source: etcd-io/raft, raftpb/raft.proto, Entry.
  */
 export function encodedSize(entry: Entry): number {
   return 4 + varintSize(entry.term) + varintSize(entry.index) + bytesSize(payloadSize(entry))

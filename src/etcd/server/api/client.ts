@@ -36,7 +36,7 @@ import { handleGateway, handleRpc, isRpc } from './v3/serve.ts'
  * Departure: debugging pages are not there.
  *
  * Source: etcd v3.4.23, embed/serve.go, createAccessController; etcdserver/api/v2http/client.go,
- * handleV2; spec/etcd-v2.md, 7 and 11.
+ * handleV2.
  */
 export function handleClientRequest(
   server: ApiMember,
@@ -136,7 +136,7 @@ const STATES = { leader: 'StateLeader', follower: 'StateFollower' } as const
  *
  * Departure: packet and byte rates are left out, as upstream does while they are zero.
  *
- * Source: etcd v3.4.23, etcdserver/api/v2stats/server.go; spec/etcd-v2.md, 11.2.
+ * Source: etcd v3.4.23, etcdserver/api/v2stats/server.go.
  */
 function selfStatistics(server: ApiMember, system: System): Answer {
   const { leadership, config, id } = server

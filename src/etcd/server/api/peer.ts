@@ -21,7 +21,7 @@ import { answerMember, RENEW_PATH, TIME_TO_LIVE_PATH } from './v3/forward-to-lea
 /**
  * Answers a request to the peer port that is none of Raft's: no cross-origin headers here.
  *
- * Source: etcd v3.4.23, etcdserver/api/etcdhttp/peer.go, NewPeerHandler; spec/etcd-v2.md, 12.
+ * Source: etcd v3.4.23, etcdserver/api/etcdhttp/peer.go, NewPeerHandler.
  */
 export function handlePeerRequest(
   server: ApiMember,

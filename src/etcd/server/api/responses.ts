@@ -27,7 +27,7 @@ export interface Recipient {
 /**
  * The headers that stand in every answer of a client port.
  *
- * Source: etcd v3.4.23, embed/serve.go, addCORSHeader; spec/etcd-v2.md, 7.
+ * Source: etcd v3.4.23, embed/serve.go, addCORSHeader.
  */
 export const CORS_HEADERS: Headers = [
   ['Access-Control-Allow-Methods', 'POST, GET, OPTIONS, PUT, DELETE'],

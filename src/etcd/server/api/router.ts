@@ -133,7 +133,7 @@ export function abortPublication({ serving, raft }: ApiMember, system: System): 
 
 /**
  * The publication was applied: the client port opens, and requests that came before are handled. The
- * store counts one failed read by then (measured: spec/etcd-v2.md, 11.2).
+ * store counts one failed read by then (measured on etcd 3.4.23).
  */
 function openClientPort(server: ApiMember, system: System): void {
   const { config, membership, serving } = server

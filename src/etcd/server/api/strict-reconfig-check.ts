@@ -17,7 +17,7 @@ const HEALTHY_US = seconds(5)
  * undefined when it does not, or is switched off. A member judges by its own view.
  *
  * Source: etcd v3.4.23, etcdserver/server.go, checkMembershipOperationPermission and mayAddMember;
- * membership/cluster.go, IsReadyToAddVotingMember; spec/etcd-v2.md, 15.1.
+ * membership/cluster.go, IsReadyToAddVotingMember.
  */
 export function refuseAddition(
   server: RaftMember,

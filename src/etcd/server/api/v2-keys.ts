@@ -132,7 +132,7 @@ const FLAGS = ['recursive', 'sorted', 'wait', 'dir', 'quorum', 'stream']
 /**
  * Looks at the parameters in upstream's order; the first that is wrong decides the answer.
  *
- * Source: etcd v3.4.23, etcdserver/api/v2http/client.go, parseKeyRequest; spec/etcd-v2.md, 7.
+ * Source: etcd v3.4.23, etcdserver/api/v2http/client.go, parseKeyRequest.
  */
 function refusalOf(method: string, form: FormValues): KeysRefusal | undefined {
   const isBroken = (name: string) => flagOf(form, name) === undefined
@@ -317,7 +317,7 @@ function readOwnStore(
  * Waits for a change. The head goes at once and shows the index of this moment. A stream that is
  * answered from the history stays open and hears nothing more.
  *
- * Source: etcd v3.4.23, etcdserver/api/v2http/client.go, handleKeyWatch; spec/etcd-v2.md, 8.
+ * Source: etcd v3.4.23, etcdserver/api/v2http/client.go, handleKeyWatch.
  */
 function watch(
   server: ApiMember,

@@ -135,7 +135,7 @@ function takeChange(replica: Replica, { kind, member }: MemberChange, system: Sy
 /**
  * Version 3 takes any text for a peer URL. A member that shall reach another one by such a text ends.
  *
- * Source: etcd v3.4.23, api/rafthttp/transport.go, UpdatePeer; spec/etcd-v3.md, 21.
+ * Source: etcd v3.4.23, api/rafthttp/transport.go, UpdatePeer.
  */
 export function endByUrls(
   replica: Pick<Replica, 'leaving'>,

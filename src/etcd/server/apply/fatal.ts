@@ -14,7 +14,7 @@ const NOTHING_THERE = 'runtime error: invalid memory address or nil pointer dere
 /**
  * Ends the process in the middle of an entry, as the real one does: and again, whenever it comes to this entry.
  *
- * Source: spec/etcd-v3.md, 21; coreos/pkg capnslog, pkg_logger.go, Panicf and Fatalf.
+ * Source: coreos/pkg capnslog, pkg_logger.go, Panicf and Fatalf.
  */
 export function endBroken(
   replica: Pick<Replica, 'leaving'>,

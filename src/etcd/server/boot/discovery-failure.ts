@@ -9,7 +9,7 @@ import type { Config } from '../options/config.ts'
 /**
  * Ends a process that the discovery service turned away, with what to do about it.
  *
- * Source: etcd v3.4.23, etcdmain/etcd.go, startEtcdOrProxyV2; spec/etcd-v2.md, 16 and 22.
+ * Source: etcd v3.4.23, etcdmain/etcd.go, startEtcdOrProxyV2.
  */
 export function failJoin(
   config: Config,

@@ -21,7 +21,7 @@ interface CheckedContext {
 /**
  * The first thing that is wrong with settings which were all readable; undefined when they hold.
  *
- * Source: etcd v3.4.23, embed/config.go, Validate; spec/machine-config.md, 10.2.
+ * Source: etcd v3.4.23, embed/config.go, Validate.
  */
 export function findWrongSetting(
   settings: Settings,

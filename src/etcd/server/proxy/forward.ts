@@ -21,7 +21,7 @@ const PACKAGE = 'proxy/httpproxy'
 /**
  * Sends a client's request to the first endpoint that takes it.
  *
- * Source: etcd v3.4.23, proxy/httpproxy/reverse.go, ServeHTTP; spec/etcd-v2.md, 13.
+ * Source: etcd v3.4.23, proxy/httpproxy/reverse.go, ServeHTTP.
  */
 export function forward(proxy: Proxy34, asked: ProxiedRequest, system: System): void {
   const endpoints = available(proxy)

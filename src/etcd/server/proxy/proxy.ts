@@ -45,7 +45,7 @@ const IMPATIENT_US = seconds(1)
  *
  * @param held Requests that came while it wanted to be a member.
  *
- * Source: etcd v3.4.23, etcdmain/etcd.go, startProxy; spec/etcd-v2.md, 13.
+ * Source: etcd v3.4.23, etcdmain/etcd.go, startProxy.
  */
 export function startProxy(
   config: Config,

@@ -35,7 +35,7 @@ const endText = ({ term, index }: LogEnd): string => `logterm: ${term}, index: $
 /**
  * What etcd 3.4's raft prints about an observation; undefined where it prints nothing.
  *
- * Source: etcd v3.4.23, raft/raft.go, raft/log.go, raft/log_unstable.go; spec/etcd-v2.md, 16.
+ * Source: etcd v3.4.23, raft/raft.go, raft/log.go, raft/log_unstable.go.
  */
 export function raftLineOf(seen: Observation, nameOf: NameOf): RaftLine | undefined {
   const own = nameOf(seen.node)

@@ -116,7 +116,7 @@ const UNHEARD = 'context deadline exceeded'
 /**
  * Why a request got no answer, as far as this member can tell.
  *
- * Source: etcd v3.4.23, etcdserver/v3_server.go, parseProposeCtxErr; spec/etcd-v2.md, 14.4.
+ * Source: etcd v3.4.23, etcdserver/v3_server.go, parseProposeCtxErr.
  */
 function causeOf(server: RaftMember, startedUs: number): string {
   const { leadership, raft, config } = server

@@ -49,7 +49,7 @@ type Asking = (act: () => void) => void
 /**
  * Lets a read wait until this member has applied all that was committed when it came.
  *
- * Source: etcd v3.4.23, etcdserver/v3_server.go, linearizableReadLoop; spec/etcd-v3.md, 2.
+ * Source: etcd v3.4.23, etcdserver/v3_server.go, linearizableReadLoop.
  */
 export function beginReading(
   server: ReadingMember,

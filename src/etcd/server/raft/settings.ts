@@ -12,7 +12,7 @@ const MOST_IN_FLIGHT = 512
 /**
  * Raft as etcd 3.4 runs it.
  *
- * Source: etcd v3.4.23, etcdserver/raft.go, startNode; spec/etcd-v2.md, 14.1.
+ * Source: etcd v3.4.23, etcdserver/raft.go, startNode.
  */
 export function raftSettings(config: Config, rules: Etcd34Rules, raftId: number): RaftConfig {
   return {

@@ -33,7 +33,7 @@ export interface VersionMonitor {
   readonly startedUs: Micros
 }
 
-/** Source: etcd v3.4.23, etcdserver/server.go, monitorVersionInterval; spec/etcd-v2.md, 18. */
+/** Source: etcd v3.4.23, etcdserver/server.go, monitorVersionInterval. */
 const INTERVAL_US = seconds(4)
 const LEAST_VERSION = '3.0.0'
 /** All members run the same program: the lowest version is the one there is. */

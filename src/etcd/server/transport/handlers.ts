@@ -40,7 +40,7 @@ interface Refusal {
 /**
  * Serves what other members ask on the peer port below `/raft`.
  *
- * Source: etcd v3.4.23, api/rafthttp/http.go; spec/etcd-v2.md, 12.
+ * Source: etcd v3.4.23, api/rafthttp/http.go.
  */
 export function serveRaftRequest(
   transport: Transport,

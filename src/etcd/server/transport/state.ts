@@ -203,7 +203,7 @@ const UNMEASURED_US = 2 ** 63 * 1000
 
 /** A way to a peer, nothing dialled yet. */
 export function createLink({ id, raftId, urls }: TransportPeer, number: number): PeerLink {
-  // Written out, as in world/machines.ts: a spread would make each use of a link slower.
+  // Written out, as in world/runtime/machines.ts: a spread would make each use of a link slower.
   return {
     id,
     raftId,

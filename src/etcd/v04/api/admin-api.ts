@@ -22,7 +22,7 @@ const MACHINE = /^(?:\/v2\/admin\/machines|\/remove)\/([^/]+)$/
 /**
  * Answers the administration paths of the peer port; false when the path is none of them.
  *
- * Source: etcd v0.4.9, server/peer_server_handlers.go; spec/etcd-0.4.md, sections 7 and 13.
+ * Source: etcd v0.4.9, server/peer_server_handlers.go.
  */
 export function handleAdmin(
   server: Server,

@@ -22,7 +22,7 @@ const KEYS_METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'PUT', 'POST',
  *
  * Departure: the API of version 1 is not there; its paths answer 404.
  *
- * Source: etcd v0.4.9, server/server.go, installV2; spec/etcd-0.4.md, sections 8 and 13 (S18).
+ * Source: etcd v0.4.9, server/server.go, installV2.
  */
 export function handleClientRequest(
   server: Server,

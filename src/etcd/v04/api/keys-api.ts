@@ -41,7 +41,7 @@ export interface KeysRequest {
 /**
  * Answers a request below `/v2/keys/`. Undefined methods are the caller's to refuse.
  *
- * Source: etcd v0.4.9, server/v2, one handler per method; spec/etcd-0.4.md, section 8.
+ * Source: etcd v0.4.9, server/v2, one handler per method.
  */
 export function handleKeys(server: Server, asked: KeysRequest, system: System): void {
   switch (asked.request.method) {
@@ -151,7 +151,7 @@ function handleRead(server: Server, asked: KeysRequest, system: System): void {
 /**
  * Waits for a change. The head goes at once and shows the index at the time of the request.
  *
- * Source: etcd v0.4.9, server/v2/get_handler.go, handleWatch; spec/etcd-0.4.md, section 13, S17.
+ * Source: etcd v0.4.9, server/v2/get_handler.go, handleWatch.
  */
 function handleWatch(
   server: Server,

@@ -25,7 +25,7 @@ const INDEX = /^\d{1,19}$/
  *
  * @param nowUs The machine's wall clock, microseconds since 1970: what a TTL counts from.
  *
- * Source: etcd v0.4.9, server/v2/put_handler.go; causes: spec/etcd-0.4.md, section 13, S16.
+ * Source: etcd v0.4.9, server/v2/put_handler.go.
  */
 export function readPut(key: string, form: FormValues, nowUs: number): WriteReading {
   const expirationUs = readExpiration(formValue(form, 'ttl'), nowUs)

@@ -22,7 +22,7 @@ import { noteReceived } from './statistics.ts'
 /**
  * Answers a request to the peer port.
  *
- * Source: etcd v0.4.9, server/peer_server.go, HTTPHandler; spec/etcd-0.4.md, sections 4, 5, 8, 13.
+ * Source: etcd v0.4.9, server/peer_server.go, HTTPHandler.
  */
 export function handlePeerRequest(
   server: Server,
@@ -159,7 +159,7 @@ function isVote(message: object): message is VoteRequest {
 /**
  * Takes a join, whatever the method: the leader puts it into its log, others lead the way to it.
  *
- * Source: etcd v0.4.9, server/peer_server_handlers.go, JoinHttpHandler; spec section 4.
+ * Source: etcd v0.4.9, server/peer_server_handlers.go, JoinHttpHandler.
  */
 function handleJoin(
   server: Server,

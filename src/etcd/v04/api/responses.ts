@@ -72,7 +72,7 @@ export function internalError(message: string): Answer {
 /**
  * An error of the client port. It carries the store index and no index of Raft.
  *
- * Source: etcd v0.4.9, error/error.go, Write; spec/etcd-0.4.md, section 8.
+ * Source: etcd v0.4.9, error/error.go, Write.
  */
 export function clientError(error: StoreError): Answer {
   const headers = [JSON_TYPE, ['X-Etcd-Index', String(error.index)] as const]
@@ -108,7 +108,7 @@ export function redirect(location: string): Answer {
 /**
  * A redirect of a read, with the page that Go's library writes for people.
  *
- * Source: Go, net/http, server.go, Redirect; spec/etcd-0.4.md, section 13, S14.
+ * Source: Go, net/http, server.go, Redirect.
  */
 export function redirectRead(location: string): Answer {
   const escaped = location

@@ -9,7 +9,7 @@ import type { Server } from '../state.ts'
  *
  * Departure: packet and byte rates are left out, as upstream does while they are zero.
  *
- * Source: etcd v0.4.9, server/raft_server_stats.go; spec/etcd-0.4.md, section 8, quirks.
+ * Source: etcd v0.4.9, server/raft_server_stats.go.
  */
 export function renderSelfStatistics(server: Server, nowUs: number): string {
   const { statistics, config } = server

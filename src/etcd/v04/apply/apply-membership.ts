@@ -28,7 +28,7 @@ import { KEYS } from './store-events.ts'
  * A known name only gets its new peer URL: its client URL stays the old one for ever, and no size
  * is checked. Refusals are entries of the log like any other: every member prints them.
  *
- * Source: etcd v0.4.9, server/join_command.go, Apply; spec/etcd-0.4.md, section 4.
+ * Source: etcd v0.4.9, server/join_command.go, Apply.
  */
 export function applyJoin(
   server: Server,
@@ -68,7 +68,7 @@ export function applyJoin(
 /**
  * Applies a removal on every member. An unknown name changes nothing.
  *
- * Source: etcd v0.4.9, server/remove_command.go, Apply; spec/etcd-0.4.md, section 7.
+ * Source: etcd v0.4.9, server/remove_command.go, Apply.
  */
 export function applyRemoval(
   server: Server,
@@ -114,7 +114,7 @@ function report(server: Server, result: StoreResult, system: System): void {
 /**
  * A removal that is older than this member's present membership means the former one.
  *
- * Source: etcd v0.4.9, server/remove_command.go, Apply; spec/etcd-0.4.md, section 7.
+ * Source: etcd v0.4.9, server/remove_command.go, Apply.
  */
 function noteOwnRemoval(server: Server, index: number, system: System): void {
   if (index <= server.joinIndex) return

@@ -73,7 +73,7 @@ function outcomeOf(server: Server, result: StoreResult, system: System): Outcome
  * Drops what has expired by the leader's clock: nothing else ever does, so that all members lose a
  * key at the same place of the log.
  *
- * Source: etcd v0.4.9, store/v2/sync_command.go; spec/etcd-0.4.md, section 8.
+ * Source: etcd v0.4.9, store/v2/sync_command.go.
  */
 function applySync(server: Server, command: SyncCommand, system: System): Outcome {
   const nowUs = system.wallClock()

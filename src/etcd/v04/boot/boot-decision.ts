@@ -30,7 +30,7 @@ export interface BootFacts {
   readonly isRemoved: boolean
 }
 
-/** A returning member asks each known peer once only. Source: spec/etcd-0.4.md, section 2. */
+/** A returning member asks each known peer once only. */
 const RESTART_ROUNDS = 1
 
 /**
@@ -49,7 +49,7 @@ export function planBoot(facts: BootFacts): BootPlan {
  *
  * @param mayFound The answer of the discovery rules to this outcome.
  *
- * Source: etcd v0.4.9, server/peer_server.go, FindCluster; spec/etcd-0.4.md, section 2.
+ * Source: etcd v0.4.9, server/peer_server.go, FindCluster.
  */
 export function planAfterDiscovery(
   facts: BootFacts,

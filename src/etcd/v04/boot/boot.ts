@@ -27,7 +27,7 @@ import { replayLog, takeReplayTime } from './replay.ts'
 /**
  * Begins a process: reads its configuration and its disk, and asks the first one it has to ask.
  *
- * Source: etcd v0.4.9, etcd/etcd.go, Run; spec/etcd-0.4.md, sections 1 and 2.
+ * Source: etcd v0.4.9, etcd/etcd.go, Run.
  */
 export function startEtcd(rules: Etcd04Rules, system: System, options: StartOptions): Etcd04 {
   const result = readConfig(options, system.machine)
@@ -89,7 +89,7 @@ const placeOf = ({ bindAddress, port }: ServerAddress): string =>
 /**
  * Goes on once the log has been read. A standby stays one without asking.
  *
- * Source: etcd v0.4.9, etcd/etcd.go, Run; spec/etcd-0.4.md, section 2.
+ * Source: etcd v0.4.9, etcd/etcd.go, Run.
  */
 export function afterReplay(server: Server, system: System): void {
   if (server.phase.kind === 'returning') endReturn(server, system)

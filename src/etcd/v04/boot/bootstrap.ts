@@ -18,14 +18,14 @@ export const OPENING_TIMER = 'opening'
  * From the decision how to run until both ports are open: requests are refused meanwhile, which
  * is how the loser of a race for a token fails its first round.
  *
- * Source: measured in all recordings, 1 to 3 ms but for a few; spec/etcd-0.4.md, sections 2 and 10.
+ * Source: measured in all recordings, 1 to 3 ms but for a few.
  */
 const OPENING_TIME_US = { from: ms(1), to: ms(3) }
 
 /**
  * Founds a new cluster: says so, and leads it once the ports are open.
  *
- * Source: etcd v0.4.9, server/peer_server.go, startAsLeader; spec/etcd-0.4.md, section 2.
+ * Source: etcd v0.4.9, server/peer_server.go, startAsLeader.
  */
 export function found(server: Server, system: System): void {
   const { name } = server.config

@@ -18,7 +18,7 @@ const STOPPED = 'raft: Has been stopped'
  *
  * @param peerUrls With scheme, in the order in which they are asked.
  *
- * Source: etcd v0.4.9, etcd/etcd.go, Run; spec/etcd-0.4.md, section 7, (a) and (d).
+ * Source: etcd v0.4.9, etcd/etcd.go, Run.
  */
 export function retreat(server: Server, peerUrls: readonly string[], system: System): void {
   server.phase = { kind: 'retreating', isOpen: false }

@@ -43,7 +43,7 @@ export type JoinReading =
  * Reads a body of `/join`. An empty one is a join of a machine without a name: etcd takes the end
  * of the input for no error.
  *
- * Source: etcd v0.4.9, server/peer_server_handlers.go, JoinHttpHandler; spec section 8, quirks.
+ * Source: etcd v0.4.9, server/peer_server_handlers.go, JoinHttpHandler.
  */
 export function readJoinRequest(body: string): JoinReading {
   const reading = readFirstObject(body, 'server.JoinCommand')

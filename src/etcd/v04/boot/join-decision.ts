@@ -61,7 +61,7 @@ const parseMachines = rememberLast((body: string): readonly ListedMachine[] | un
 /**
  * Judges the answer to `GET /v2/admin/config`: a full cluster takes in only whom it knows already.
  *
- * Source: etcd v0.4.9, server/peer_server.go, joinByPeer; spec/etcd-0.4.md, section 4.
+ * Source: etcd v0.4.9, server/peer_server.go, joinByPeer.
  */
 export function decideConfig(
   answer: PeerAnswer,
@@ -78,7 +78,7 @@ export function decideConfig(
  * Judges the answer to `PUT /join`. Only "cluster full" (103) is final; a taken address (109) is
  * asked about again in every round.
  *
- * Source: etcd v0.4.9, server/client.go, AddMachine; spec/etcd-0.4.md, section 4.
+ * Source: etcd v0.4.9, server/client.go, AddMachine.
  */
 export function decideJoin(answer: PeerAnswer): JoinDecision {
   if (answer.status === 200) return { kind: 'joined', index: decodeIndex(answer.body) }

@@ -208,7 +208,7 @@ function addressOf(attempt: JoinAttempt): string {
  * Pauses between two rounds of a join are drawn once per process, in steps of 50 ms: 50..99 of them.
  * Only their whole seconds are slept, although one decimal is printed.
  *
- * Source: etcd v0.4.9, config/config.go, New; measured, spec/etcd-0.4.md, sections 1 and 13 (S2).
+ * Source: etcd v0.4.9, config/config.go, New; measured, see docs/internals/timings.md.
  */
 const UNITS_PER_SECOND = 20
 

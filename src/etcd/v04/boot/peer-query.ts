@@ -164,7 +164,7 @@ function requestOf(config: Config, kind: QueryKind, path: string): HttpRequest {
 /**
  * Three heartbeats, an election timeout and a second: the pace of whole clusters.
  *
- * Source: etcd v0.4.9, etcd/etcd.go, Run; spec/etcd-0.4.md, section 9.
+ * Source: etcd v0.4.9, etcd/etcd.go, Run.
  */
 function timeoutsOf(config: Config): Timeouts {
   const limit = 3 * config.heartbeatUs + config.electionUs + seconds(1)

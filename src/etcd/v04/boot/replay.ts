@@ -14,7 +14,7 @@ export const REPLAY_TIMER = 'replay'
 /**
  * How long that takes: it writes the conf file at every membership change that it meets.
  *
- * Source: measured, spec/etcd-0.4.md, section 13, S3.
+ * Source: measured on etcd 0.4.9, see docs/internals/timings.md.
  */
 const REPLAY_TIME_US = { from: ms(2), to: ms(80) }
 
@@ -27,7 +27,7 @@ export function takeReplayTime(occasion: 'replay-time' | 'return-time', system: 
 /**
  * Applies what the conf file counts as committed: it prints what these entries print.
  *
- * Source: etcd v0.4.9, goraft, server.go, Init; spec/etcd-0.4.md, section 2, RESTART.
+ * Source: etcd v0.4.9, goraft, server.go, Init.
  */
 export function replayLog(server: Server, savedLineage: string, system: System): void {
   const lineage = savedLineage === '' ? foundingLineage(server) : savedLineage

@@ -50,7 +50,7 @@ const WITHOUT_VARIABLE: ReadonlySet<string> = new Set(['config', 'f', 'h', 'help
 /**
  * All flags of etcd 0.4.9 by name.
  *
- * Source: etcd v0.4.9, config/config.go, LoadFlags; spec/etcd-0.4.md, section 1.
+ * Source: etcd v0.4.9, config/config.go, LoadFlags.
  */
 export const FLAGS: ReadonlyMap<string, FlagSpec> = new Map([
   ...TEXTS.map((name) => specOf(name, 'text')),
@@ -89,7 +89,7 @@ function specOf(name: string, type: FlagType): [string, FlagSpec] {
 
 function variableOf(name: string): string | null {
   if (WITHOUT_VARIABLE.has(name)) return null
-  // The one variable that is not spelled like its flag (spec/machine-config.md).
+  // The one variable that is not spelled like its flag.
   if (name === 'snapshot-count') return 'ETCD_SNAPSHOTCOUNT'
   return `ETCD_${name.toUpperCase().replaceAll('-', '_')}`
 }

@@ -17,7 +17,7 @@ const DECIMAL = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?$/
  * Reads `ETCD_*` variables: values are trimmed, blank ones count as unset, a switch is on unless it
  * is `0` or `false`.
  *
- * Source: etcd v0.4.9, config/config.go, LoadEnv; spec/machine-config.md, edge cases.
+ * Source: etcd v0.4.9, config/config.go, LoadEnv.
  */
 export function readEnvironment(env: ReadonlyMap<string, string>): SettingsResult {
   const settings = new Map<string, string>()

@@ -45,7 +45,7 @@ export function takeCallInput(server: Server, input: ExchangeInput, system: Syst
  * The message in an answer. A text is none, and the sender says so: a standby answers with one
  * before it serves as a member. The status is not looked at.
  *
- * Source: etcd v0.4.9, server/transporter.go; measured, spec/etcd-0.4.md, section 7.
+ * Source: etcd v0.4.9, server/transporter.go; measured.
  */
 function decode(call: OutgoingCall, body: Body, system: System): object | null {
   if (typeof body !== 'string') return body.message

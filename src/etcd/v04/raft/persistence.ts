@@ -48,7 +48,7 @@ export function forgetData(files: DataFiles, disk: Disk): void {
 /**
  * Reads the data directory. A record that was cut off by a power loss ends the log.
  *
- * Source: etcd v0.4.9, goraft, server.go, Init, and log.go, open; spec/etcd-0.4.md, section 2.
+ * Source: etcd v0.4.9, goraft, server.go, Init, and log.go, open.
  */
 export function load(settings: RaftSettings, files: DataFiles, disk: Disk): LoadedData {
   const snapshot = loadSnapshot(files, disk)

@@ -212,7 +212,7 @@ function reportTruncated(server: Server, from: number, system: System): void {
   if (from <= 1) server.lineage = ''
 }
 
-/** First line of what the Go runtime prints. Source: spec/etcd-0.4.md, section 5. */
+/** First line of what the Go runtime prints. */
 function panicLine(claim: string): string {
   return claim.startsWith('raft: ') ? `panic: ${claim}` : `panic: assertion failed: ${claim}`
 }

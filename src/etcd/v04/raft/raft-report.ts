@@ -15,7 +15,7 @@ type Reported<K extends Observation['kind']> = Extract<Observation, { kind: K }>
 /**
  * Prints the log line of something that Raft observed, and tells the trace.
  *
- * Source: etcd v0.4.9, server/raft_events.go; spec/etcd-0.4.md, section 5.
+ * Source: etcd v0.4.9, server/raft_events.go.
  */
 export function reportObservation(server: Server, seen: Observation, system: System): void {
   const { name } = server.config

@@ -21,7 +21,7 @@ export function awaitSnapshot(server: Server, system: System): void {
   system.setTimer(SNAPSHOT_TIMER, 0, (INTERVAL_US - sinceLook) % INTERVAL_US)
 }
 
-/** Source: etcd v0.4.9, etcd/etcd.go, monitorSnapshot; spec/etcd-0.4.md, section 5. */
+/** Source: etcd v0.4.9, etcd/etcd.go, monitorSnapshot. */
 export function onSnapshotTick(server: Server, system: System): void {
   const { raft, config } = server
   if (!snapshotDue(raft, config.snapshotCount)) return

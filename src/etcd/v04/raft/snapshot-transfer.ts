@@ -13,7 +13,7 @@ import { learnLineage } from './cluster-id.ts'
 import { isSnapshot, loadSnapshot, persistRecovery } from './persistence.ts'
 import { endpointOf, linkTo } from './transporter.ts'
 
-/** Longest that sending a snapshot may take. Source: spec/etcd-0.4.md, section 5. */
+/** Longest that sending a snapshot may take. */
 const RECOVERY_LIMIT_US = seconds(120)
 
 /**

@@ -22,7 +22,7 @@ const MONITOR_INTERVAL_US = seconds(1)
 const SIZE_TICKET = -1
 const ACTIVITY_TICKET = -2
 
-/** Starts the tickers. Source: spec/etcd-0.4.md, section 13, S13. */
+/** Starts the tickers. */
 export function startTickers(server: Server, system: System): void {
   const now = system.monotonic()
   server.tickers = {

@@ -93,8 +93,7 @@ export function sendAppend(
 }
 
 /**
- * How long the next dial may take. A silent peer is dialled again as soon as a dial is given up, every 51 ms
- * (spec/etcd-0.4.md, section 13, S11).
+ * How long the next dial may take. A silent peer is dialled again as soon as a dial is given up, every 51 ms.
  *
  * Departure: such dials take an even part of `ROUND_US`, to the microsecond, so that a cluster that misses a
  * peer repeats itself.

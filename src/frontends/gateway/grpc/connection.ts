@@ -24,8 +24,7 @@ const LAST_BIT = 0x80
  * --cluster`, and Node ends such a stream before anybody hears of it. And who breaks the rules of HTTP/2 is left at once,
  * without a word: Node says why, and some such connections it keeps.
  *
- * Source: etcd v3.4.23, clientv3/client.go, dial; grpc-go v1.33.3, internal/transport/http2_server.go, HandleStreams;
- * spec/etcd-v3-wire.md, 9.2.
+ * Source: etcd v3.4.23, clientv3/client.go, dial; grpc-go v1.33.3, internal/transport/http2_server.go, HandleStreams.
  */
 export class GrpcConnection extends Duplex {
   /** Frames of answers that have left. */

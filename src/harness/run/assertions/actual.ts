@@ -120,7 +120,7 @@ function sayText(text: string): string {
   return `: ${line.length > MOST_BODY ? `${line.slice(0, MOST_BODY)}...` : line}`
 }
 
-/** What a client waits that is told nothing else; see `client/build.ts`. */
+/** What a client waits that is told nothing else; see `client/v2-requests.ts`. */
 const USUAL_LIMIT = 5_000_000
 
 /** The limit of a request that ended it at this time; empty when something else did. */

@@ -16,7 +16,7 @@ import { Refused } from '../rejected.ts'
 /** Nothing here is sent; upstream's tests have a window of ten. */
 const WINDOW = { maxInflightMessages: 10, maxInflightBytes: 0 }
 
-/** Upstream's words. Source: spec/raft-interaction-language.md, 10. */
+/** Upstream's words. */
 const REFUSALS: Readonly<Record<ChangeRefusal, string>> = {
   'already-joint': 'config is already joint',
   'zero-voter-joint': "can't make a zero-voter config joint",
@@ -26,7 +26,7 @@ const REFUSALS: Readonly<Record<ChangeRefusal, string>> = {
   'more-than-one-voter': 'more than one voter changed without entering joint config',
 }
 
-/** Test files of configuration changes. Source: spec/raft-interaction-language.md, 10. */
+/** Test files of configuration changes. */
 export const raftConfChange: ConformanceKind = {
   extension: '.txt',
   play: (text) => playFile(text, confChangeHandler()),

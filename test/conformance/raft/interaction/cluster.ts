@@ -66,7 +66,7 @@ const REFUSALS: Readonly<Record<Refusal | StorageRefusal, string>> = {
   'snapshot-out-of-date': 'requested index is older than the existing snapshot',
 }
 
-/** Upstream's words for a refusal. Source: spec/raft-interaction-language.md, 7. */
+/** Upstream's words for a refusal. */
 export function refusalText(refusal: Refusal | StorageRefusal): string {
   return REFUSALS[refusal]
 }

@@ -50,7 +50,7 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['transfer-leadership', transferLeadership],
 ])
 
-/** Test files of whole clusters. Source: spec/raft-interaction-language.md, 2 to 8. */
+/** Test files of whole clusters. */
 export const raftInteraction: ConformanceKind = {
   extension: '.txt',
   play(text) {

@@ -18,7 +18,6 @@ type Kind =
   | 'quorum-inactive'
   | 'timeout-now-ignored'
 
-/** Source: spec/raft-interaction-language.md, 6.2. */
 export const ELECTION_LINES: Wordings<Kind> = {
   'hup-ignored-by-leader': ({ node }) =>
     debug(`${hex(node)} ignoring MsgHup because already leader`),

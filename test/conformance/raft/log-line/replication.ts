@@ -16,7 +16,7 @@ type Kind =
   | 'stable-matches-snapshot'
   | 'stable-mismatch'
 
-/** Appends and what storage acknowledges. Source: spec/raft-interaction-language.md, 6.5, 6.7. */
+/** Appends and what storage acknowledges. */
 export const REPLICATION_LINES: Wordings<Kind> = {
   'no-progress': ({ node, peer }) => debug(`${hex(node)} no progress available for ${hex(peer)}`),
   'append-rejection-received': ({ node, from, index, hint }) =>

@@ -20,7 +20,7 @@ type Kind =
   | 'read-dropped-leaderless'
   | 'read-answer-malformed'
 
-/** Transfers of leadership, proposals and reads. Source: spec/raft-interaction-language.md, 6.3, 6.4. */
+/** Transfers of leadership, proposals and reads. */
 export const REQUEST_LINES: Wordings<Kind> = {
   'transfer-ignored-learner': ({ node }) =>
     debug(`${hex(node)} is learner. Ignored transferring leadership`),

@@ -20,7 +20,6 @@ type Kind =
   | 'snapshot-to-leader'
   | 'snapshot-without-self'
 
-/** Source: spec/raft-interaction-language.md, 6.6. */
 export const SNAPSHOT_LINES: Wordings<Kind> = {
   'snapshot-held-back': ({ peer }) =>
     debug(`ignore sending snapshot to ${hex(peer)} since it is not recently active`),

@@ -15,7 +15,7 @@ type Kind =
   | 'forgot-leader'
   | 'forget-leader-ignored'
 
-/** Start-up and changes of state. Source: spec/raft-interaction-language.md, 6.1. */
+/** Start-up and changes of state. */
 export const STATE_LINES: Wordings<Kind> = {
   'switched-configuration': ({ node, configuration }) =>
     info(`${hex(node)} switched to configuration ${describeConfiguration(configuration)}`),

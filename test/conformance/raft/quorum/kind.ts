@@ -23,7 +23,7 @@ const VOTES: ReadonlyMap<string, number> = new Map([
   ['y', YES],
 ])
 
-/** Test files of quorum arithmetic. Source: spec/raft-interaction-language.md, 9. */
+/** Test files of quorum arithmetic. */
 export const raftQuorum: ConformanceKind = {
   extension: '.txt',
   play: (text) => playFile(text, answerQuorum),

@@ -44,7 +44,7 @@ function log(options: Partial<RaftConfig> = {}): RaftLog {
 
 const indexesOf = (entries: readonly Entry[]): number[] => entries.map(({ index }) => index)
 
-// Source: spec/raft.md, section 7; log.go.
+// Source: log.go.
 describe('a log', () => {
   test('reaches from storage into what is unstable', () => {
     const whole = log()

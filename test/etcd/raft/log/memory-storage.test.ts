@@ -21,7 +21,7 @@ function terms(held: MemoryStorage): number[] {
   return entries.map(({ term }) => term)
 }
 
-// Source: spec/raft.md, section 7; storage.go.
+// Source: storage.go.
 describe('a storage in memory', () => {
   test('knows the terms of what it holds and of the entry before', () => {
     const held = storage()

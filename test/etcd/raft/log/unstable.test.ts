@@ -30,7 +30,7 @@ function shape({ entries, offsetInProgress }: Unstable) {
   return { held, offset: first, offsetInProgress }
 }
 
-// Source: spec/raft.md, section 7; log_unstable.go.
+// Source: log_unstable.go.
 describe('entries come in', () => {
   test('exactly at the end: they extend', () => {
     const unstable = inProgress()

@@ -101,7 +101,6 @@ test('a full database refuses writes until room is made and the alarm cleared', 
   expect(status()?.errors).toEqual([])
 })
 
-/** Source: spec/etcd-v3.md, 21. */
 test('one peer URL that is none ends all members but the one it names', () => {
   const run = startMembers(3)
   const list = ask(run, 'm1', 'etcdserverpb.Cluster/MemberList', {}).messages[0]?.members ?? []

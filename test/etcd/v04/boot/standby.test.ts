@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../../src/base/time.ts'
 import { Lab, nameOf } from '../lab.ts'
 
-// spec/etcd-0.4.md, section 7: standby mode, active size, removal.
+// Standby mode, active size and removal.
 
 const FULL_AT_THREE = { ETCD_CLUSTER_ACTIVE_SIZE: '3' }
 const NO_DISCOVERY = { ETCD_DISCOVERY: '', ETCD_PEERS: '10.10.10.1:7001' }

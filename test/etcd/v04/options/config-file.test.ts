@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { type ConfigResult, readConfig } from '../../../../src/etcd/v04/options/config.ts'
 import { SYSTEM_FILE } from '../../../../src/etcd/v04/options/config-file.ts'
 
-// spec/etcd-0.4.md, section 1: sources in rising priority.
+// Configuration sources, in increasing priority.
 
 function read(
   files: Readonly<Record<string, string>>,

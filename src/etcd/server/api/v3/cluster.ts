@@ -43,7 +43,7 @@ const unstarted = (id: string, peerUrls: readonly string[], isLearner = false): 
   return { id, peerUrls, name: '', clientUrls: [], isLearner }
 }
 
-/** Source: etcd v3.4.23, etcdserver/api/v3rpc/member.go; spec/etcd-v3.md, 11. */
+/** Source: etcd v3.4.23, etcdserver/api/v3rpc/member.go. */
 export const CLUSTER_HANDLERS: Handlers<'etcdserverpb.Cluster/'> = {
   'etcdserverpb.Cluster/MemberList': (server, call, _, system) => {
     const message = { header: {}, members: membersMessage(server) }

@@ -38,7 +38,7 @@ function noteRevision({ calls, backend }: ApiMember, keptUs: Micros): void {
 /**
  * Compacts if this member leads and it is time.
  *
- * Source: etcd v3.4.23, etcdserver/api/v3compactor, periodic.go and revision.go; spec/etcd-v3.md, 8.
+ * Source: etcd v3.4.23, etcdserver/api/v3compactor, periodic.go and revision.go.
  */
 export function onCompactorTimer(server: ApiMember, system: System): void {
   const { compaction } = server.config.v3

@@ -17,7 +17,7 @@ import {
 import { propose, whenReadable } from './propose.ts'
 import { endStream, fail, reply } from './reply.ts'
 
-/** Source: etcd v3.4.23, etcdserver/api/v3lock and v3election; spec/etcd-v3.md, 13. */
+/** Source: etcd v3.4.23, etcdserver/api/v3lock and v3election. */
 export const ELECTION_HANDLERS: Handlers<'v3lockpb.'> & Handlers<'v3electionpb.'> = {
   'v3lockpb.Lock/Lock': (server, call, { name, lease }, system) =>
     beginCandidacy(server, call, { name, lease, value: '' }, system),

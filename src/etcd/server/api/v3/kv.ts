@@ -82,7 +82,7 @@ function transact(
   }
 }
 
-/** Source: etcd v3.4.23, etcdserver/api/v3rpc/key.go; spec/etcd-v3.md, 2. */
+/** Source: etcd v3.4.23, etcdserver/api/v3rpc/key.go. */
 export const KEY_HANDLERS: Handlers<'etcdserverpb.KV/'> = {
   'etcdserverpb.KV/Range': (server, call, request, system) => {
     const malformed = malformedRange(request)

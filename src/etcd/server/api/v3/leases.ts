@@ -7,7 +7,7 @@ import { propose, refuseForQuota } from './propose.ts'
 import { reply } from './reply.ts'
 import { updateStream } from './stream.ts'
 
-/** Source: etcd v3.4.23, etcdserver/api/v3rpc/lease.go; etcdserver/v3_server.go; spec/etcd-v3.md, 10. */
+/** Source: etcd v3.4.23, etcdserver/api/v3rpc/lease.go; etcdserver/v3_server.go. */
 export const LEASE_HANDLERS: Handlers<'etcdserverpb.Lease/'> = {
   'etcdserverpb.Lease/LeaseGrant': (server, call, asked, system) => {
     const id = asked.id === '0' ? drawLeaseId(system) : asked.id

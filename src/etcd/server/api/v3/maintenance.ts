@@ -39,7 +39,7 @@ function isClosed(server: ApiMember, call: Call, system: System): boolean {
 
 const MOST_ACTION = 2
 
-/** Source: etcd v3.4.23, etcdserver/api/v3rpc/maintenance.go; spec/etcd-v3.md, 12. */
+/** Source: etcd v3.4.23, etcdserver/api/v3rpc/maintenance.go. */
 export const MAINTENANCE_HANDLERS: Handlers<'etcdserverpb.Maintenance/'> = {
   'etcdserverpb.Maintenance/Alarm': (server, call, request, system) => {
     const isKnown = request.action <= MOST_ACTION && request.action >= 0

@@ -20,7 +20,7 @@ import { propose, whenReadable, whoAsks } from './propose.ts'
 import { fail, reply } from './reply.ts'
 
 // Locks and elections: who wants one puts a key of its own under a prefix, and has it when no key there is older.
-// Source: etcd v3.4.23, clientv3/concurrency, mutex.go and election.go; spec/etcd-v3.md, 13.
+// Source: etcd v3.4.23, clientv3/concurrency, mutex.go and election.go.
 
 /** Source: etcd v3.4.23, clientv3/concurrency/session.go, defaultSessionTTL. */
 const SESSION_SECONDS = 60

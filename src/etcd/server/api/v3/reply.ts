@@ -71,7 +71,7 @@ const AT_THE_DOOR: ReadonlySet<FailureName> = new Set(['not-capable', 'learner',
 /**
  * Locks and elections ask the member as clients do: what it refuses them has lost its code.
  *
- * Source: etcd v3.4.23, etcdserver/api/v3lock and v3election; spec/etcd-v3.md, 13.
+ * Source: etcd v3.4.23, etcdserver/api/v3lock and v3election.
  */
 function seenBy({ method }: Call, why: FailureName): Failure {
   const failure = failureOf(why)

@@ -46,7 +46,7 @@ interface Metadata {
 /**
  * Answers a request to the JSON gateway.
  *
- * Source: grpc-gateway v1.9.5, runtime/mux.go, ServeHTTP; spec/etcd-v3-wire.md, 7.
+ * Source: grpc-gateway v1.9.5, runtime/mux.go, ServeHTTP.
  */
 export function handleGateway(server: ApiMember, asked: RoutedRequest, system: System): void {
   const { recipient, request, path } = asked

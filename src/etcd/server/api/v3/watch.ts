@@ -33,7 +33,7 @@ function tell(
   reply(server, call, written('WatchResponse', { header, ...message }), system)
 }
 
-/** Source: etcd v3.4.23, etcdserver/api/v3rpc/watch.go, recvLoop; spec/etcd-v3.md, 9. */
+/** Source: etcd v3.4.23, etcdserver/api/v3rpc/watch.go, recvLoop. */
 export const WATCH_HANDLERS: Handlers<'etcdserverpb.Watch/'> = {
   'etcdserverpb.Watch/Watch': (server, call, request, system) => {
     const { createRequest, cancelRequest, progressRequest } = request

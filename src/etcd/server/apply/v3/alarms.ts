@@ -29,7 +29,7 @@ const alarmsOf = ({ alarms }: Backend, type: number): readonly Alarm[] =>
  * Raises, clears or lists alarms. The first of a type puts up its guard; when the last one goes, no guard is left,
  * whatever other alarms there are.
  *
- * Source: etcd v3.4.23, etcdserver/apply.go, applierV3backend.Alarm; spec/etcd-v3.md, 12.2.
+ * Source: etcd v3.4.23, etcdserver/apply.go, applierV3backend.Alarm.
  */
 export const changeAlarms: Carrier<'alarm'> = (replica, request, system) => {
   const { backend, applied } = replica

@@ -31,7 +31,7 @@ const CARRIERS: { readonly [K in OperationKind]: Carrier<K> } = {
  * Applies a request of version 3: permission, quota, then the state itself. An alarm puts a guard in the place of
  * the first two.
  *
- * Source: etcd v3.4.23, etcdserver/apply.go, newApplierV3 and Apply; spec/etcd-v3.md, 12.2.
+ * Source: etcd v3.4.23, etcdserver/apply.go, newApplierV3 and Apply.
  */
 export function applyOperation(replica: Replica, logged: LoggedOperation, system: System): Applied {
   const { backend, config } = replica

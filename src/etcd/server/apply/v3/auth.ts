@@ -49,7 +49,7 @@ function endTokens({ tokens }: Backend, name: string): void {
   for (const [token, { user }] of tokens) if (user === name) tokens.delete(token)
 }
 
-/** Source: etcd v3.4.23, auth/store.go; spec/etcd-v3.md, 17 and 20. */
+/** Source: etcd v3.4.23, auth/store.go. */
 export const USER_OPERATIONS: { readonly [K in UserKind]: Carrier<K> } = {
   authenticate: ({ backend, applied }, { name, prefix }, system) => {
     const { tokens } = backend

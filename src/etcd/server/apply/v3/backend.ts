@@ -80,7 +80,7 @@ export interface Backend {
   isReplaying: boolean
 }
 
-/** Bytes of an empty database. Source: spec/etcd-v3.md, 12.1. */
+/** Bytes of an empty database. */
 const EMPTY_SIZE = { file: 20_480, used: 16_384 } as const
 
 /** No keys, leases, users or alarms. */
@@ -183,7 +183,7 @@ const PAGE_BYTES = 4096
 /** The size of a file with so much in it. */
 export const fileSize = (used: number): number => Math.ceil(used / PAGE_BYTES) * PAGE_BYTES
 
-/** Bytes that a change takes in the file, as measured. Source: spec/etcd-v3.md, 12.3. */
+/** Bytes that a change takes in the file, as measured. */
 export function storedSize({ key, value }: Change): number {
   return Math.ceil((key.length + value.length + 110) * 1.088)
 }

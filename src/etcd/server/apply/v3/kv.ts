@@ -59,7 +59,7 @@ export const deleteRange: Carrier<'delete-range'> = (replica, request) => {
   return written('DeleteRangeResponse', response)
 }
 
-/** Carries out a transaction, or ends the process where the real one does: spec/etcd-v3.md, 21. */
+/** Applies a transaction, or exits the process in the cases where etcd 3.4.23 panics. */
 export const transact: Carrier<'txn'> = (replica, request, system) => {
   const { backend } = replica
   const writing = beginWriting(backend.keys)

@@ -22,7 +22,7 @@ type Backed = Pick<Backend, 'users' | 'leases'>
 /**
  * Why somebody may not do something when it is applied; undefined when all is well.
  *
- * Source: etcd v3.4.23, etcdserver/apply_auth.go, authApplierV3; spec/etcd-v3.md, 17.
+ * Source: etcd v3.4.23, etcdserver/apply_auth.go, authApplierV3.
  */
 export function refuseOperation(
   backend: Backed,

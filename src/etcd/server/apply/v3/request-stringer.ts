@@ -19,7 +19,7 @@ const LONGEST_US = 80
 /**
  * Says that a request was refused when it was applied; every member does.
  *
- * Source: etcd v3.4.23, etcdserver/util.go, warnOfFailedRequest; spec/etcd-v3.md, 20.
+ * Source: etcd v3.4.23, etcdserver/util.go, warnOfFailedRequest.
  */
 export function sayFailed(logged: LoggedOperation, why: FailureName, system: System): void {
   const took = `${system.draw('refusal-time', 8, LONGEST_US)}.${system.draw('refusal-time', 1, 999)}µs`
