@@ -2,9 +2,9 @@ import { saySpan } from '../../base/text/format-time.ts'
 import { sayNames } from '../../base/text/name-list.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Recorded } from '../../world/trace/event.ts'
-import { commandOf } from './commands/rejected.ts'
 import { type Episode, explainCourse } from './engine.ts'
-import type { Setting } from './facts.ts'
+import type { Setting } from './facts/facts.ts'
+import { commandOf } from './facts/rejected-requests.ts'
 import { type Symptom, sayAt } from './symptom.ts'
 
 /** A trouble with its one cause, said by someone who sees everything. */

@@ -1,15 +1,15 @@
 import { seconds } from '../../base/time.ts'
 import type { Intervention } from '../../world/runtime/action.ts'
 import type { Recorded } from '../../world/trace/event.ts'
-import { createSeen, isUse, observe, situationAfter } from './collect-facts.ts'
-import type { Setting, Situation, Start } from './facts.ts'
-import type { Seen } from './facts-builder.ts'
+import { createSeen, type Seen } from './facts/builder.ts'
+import { isUse, observe, situationAfter } from './facts/collect.ts'
+import type { Setting, Situation, Start } from './facts/facts.ts'
+import { quorumOf } from './facts/quorum.ts'
 import { type Cause, chooseCauses, type Explained, groupFindings } from './finding.ts'
 import { known, unexplained } from './known.ts'
-import { quorumOf } from './quorum.ts'
 import { SUSPECTS } from './registry.ts'
+import { flawedDocument } from './rules/config/user-data.ts'
 import { type Symptom, symptomsOf } from './symptom.ts'
-import { flawedDocument } from './user-data.ts'
 
 /** A cause that hurt for a while; `until` is null when it still does. */
 export interface Episode extends Explained {

@@ -1,6 +1,6 @@
 import { sayNames } from '../../base/text/name-list.ts'
-import type { Fact, Situation } from './facts.ts'
-import type { Cure } from './fix.ts'
+import type { Fact, Situation } from './facts/facts.ts'
+import type { Cure } from './fixes/fix.ts'
 import type { Symptom } from './symptom.ts'
 
 /** One possible cause, with all that it would explain. */

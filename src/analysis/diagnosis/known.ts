@@ -1,6 +1,7 @@
 import type { KnownProblem } from './discovery/diagnosis.ts'
 import { diagnoseAll } from './discovery/registry.ts'
-import type { Situation } from './facts.ts'
+import type { Situation } from './facts/facts.ts'
+import { mainLineage } from './facts/members.ts'
 import type { Finding, Suspect } from './finding.ts'
 import {
   type Change,
@@ -10,10 +11,9 @@ import {
   inTurn,
   joinAfresh,
   withToken,
-} from './fix.ts'
-import { mainLineage } from './members.ts'
+} from './fixes/fix.ts'
+import { cureOf } from './rules/config/user-data.ts'
 import { on, type Symptom } from './symptom.ts'
-import { cureOf } from './user-data.ts'
 
 /** Told although nobody is hurt: what was meant otherwise. */
 const NOTES: ReadonlySet<string> = new Set(['full-cluster', 'invalid-cloud-config'])

@@ -1,53 +1,54 @@
-import {
-  deafAddress,
-  loopbackAdvertised,
-  movedAddress,
-  sharedDirectory,
-  v2Off,
-  wrongPort,
-} from './addresses.ts'
-import { badPeerUrl } from './commands/bad-url.ts'
-import {
-  brokenCommand,
-  COMMAND_CAUSES,
-  learnerBehind,
-  otherKeySpace,
-} from './commands/etcdctl-errors.ts'
-import {
-  discoveryOnMember,
-  lateHeartbeats,
-  loopbackJoiner,
-  sharedAddress,
-  startedTooEarly,
-  tokensDiffer,
-} from './coreos.ts'
 import { DIAGNOSERS } from './discovery/registry.ts'
 import type { Suspect } from './finding.ts'
-import {
-  duplicateName,
-  forcedApart,
-  foundedApart,
-  lostDisk,
-  newName,
-  otherDirectory,
-  removedMember,
-} from './identity.ts'
-import { listsDiffer, nobodyFounds, notAdded } from './initial-cluster.ts'
-import { oddDisk } from './joining/bad-data-dir.ts'
-import { unknownName } from './joining/dns.ts'
-import { nameTwice } from './joining/duplicate-name.ts'
-import { hiddenPeers } from './joining/loopback-peers.ts'
-import { foundedTwice } from './joining/rebootstrap.ts'
-import { additionRefused, removalRefused } from './joining/refused.ts'
 import { known } from './known.ts'
-import { listensElsewhere, listensToItself } from './listening.ts'
-import { portsDiffer } from './ports.ts'
-import { cutOff, memberGone, quorumLost } from './quorum-lost.ts'
-import { noAnswerFromService } from './service.ts'
-import { REFUSED_SETTINGS, refusedSetting } from './settings.ts'
-import { lossyNetwork, slowDisk, slowNetwork, wrongClock } from './timing.ts'
-import { rivalFounders, secondCluster, unknownToken } from './tokens.ts'
-import { failedUnit, flawedDocument } from './user-data.ts'
+import { rivalFounders } from './rules/bootstrap/bootstrap-mismatch.ts'
+import { foundedApart } from './rules/bootstrap/bootstrapped-separately.ts'
+import { duplicateName04 } from './rules/bootstrap/duplicate-name-04.ts'
+import { nameTwice } from './rules/bootstrap/name-twice.ts'
+import { nobodyFounds } from './rules/bootstrap/no-bootstrap-member.ts'
+import { foundedTwice } from './rules/bootstrap/rebootstrapped.ts'
+import { brokenCommand, COMMAND_CAUSES } from './rules/client/etcdctl-error/etcdctl-error.ts'
+import { listensElsewhere, listensToItself } from './rules/client/listen-address.ts'
+import { otherKeySpace } from './rules/client/other-key-space.ts'
+import { deafAddress } from './rules/client/unreachable-endpoint.ts'
+import { v2Off } from './rules/client/v2-api-off.ts'
+import { wrongPort } from './rules/client/wrong-port.ts'
+import { lateHeartbeats } from './rules/config/election-too-soon.ts'
+import { startedTooEarly } from './rules/config/started-too-early.ts'
+import { REFUSED_SETTINGS, refusedSetting } from './rules/config/startup-error/startup-error.ts'
+import { failedUnit, flawedDocument } from './rules/config/user-data.ts'
+import { wrongClock } from './rules/config/wrong-clock.ts'
+import { discoveryOnMember } from './rules/discovery/discovery-on-member.ts'
+import { noAnswerFromService } from './rules/discovery/no-service-response.ts'
+import { secondCluster } from './rules/discovery/second-cluster.ts'
+import { tokensDiffer } from './rules/discovery/tokens-differ.ts'
+import { unknownToken } from './rules/discovery/unknown-token.ts'
+import { additionRefused } from './rules/membership/addition-refused.ts'
+import { badPeerUrl } from './rules/membership/bad-peer-url.ts'
+import { forcedApart } from './rules/membership/force-new-cluster.ts'
+import { learnerBehind } from './rules/membership/learner-behind.ts'
+import { listsDiffer } from './rules/membership/lists-differ.ts'
+import { memberGone } from './rules/membership/member-gone.ts'
+import { newName } from './rules/membership/new-name.ts'
+import { notAdded } from './rules/membership/not-added.ts'
+import { quorumLost } from './rules/membership/quorum-lost.ts'
+import { removalRefused } from './rules/membership/removal-refused.ts'
+import { removedMember } from './rules/membership/removed-member.ts'
+import { loopbackAdvertised } from './rules/network/loopback-advertised.ts'
+import { loopbackJoiner } from './rules/network/loopback-joiner.ts'
+import { hiddenPeers } from './rules/network/loopback-listeners.ts'
+import { lossyNetwork } from './rules/network/lossy-network.ts'
+import { movedAddress } from './rules/network/moved-address.ts'
+import { cutOff } from './rules/network/partitioned.ts'
+import { portsDiffer } from './rules/network/ports-differ.ts'
+import { sharedAddress } from './rules/network/shared-address.ts'
+import { slowNetwork } from './rules/network/slow-network.ts'
+import { unknownName } from './rules/network/unknown-name.ts'
+import { oddDisk } from './rules/storage/bad-data-dir.ts'
+import { lostDisk } from './rules/storage/lost-disk.ts'
+import { otherDirectory } from './rules/storage/other-directory.ts'
+import { sharedDirectory } from './rules/storage/shared-directory.ts'
+import { slowDisk } from './rules/storage/slow-disk.ts'
 
 /** All known kinds of trouble. Of two that explain the same since the same time, the first is told. */
 export const SUSPECTS: readonly Suspect[] = [
@@ -89,7 +90,7 @@ export const SUSPECTS: readonly Suspect[] = [
   learnerBehind,
   otherKeySpace,
   sharedDirectory,
-  duplicateName,
+  duplicateName04,
   unknownToken,
   rivalFounders,
   secondCluster,

@@ -1,6 +1,5 @@
 import { saySpan } from '../../base/text/format-time.ts'
 import { type Micros, type SimTime, seconds } from '../../base/time.ts'
-import { deafened, refusedChange, rejected } from './commands/rejected.ts'
 import type {
   Asked,
   Complaint,
@@ -11,12 +10,13 @@ import type {
   Start,
   StartStep,
   Stillborn,
-} from './facts.ts'
-import { foundedAgain } from './joining/rebootstrap-facts.ts'
-import { lastOn, mainLineage, membersOf, ownerOf, runningOn } from './members.ts'
-import { type Missing, quorumOf, removedFrom, strangers } from './quorum.ts'
-import { barredIn, barredPlace, isHeard, isProxyOfNobody } from './reachability.ts'
-import { strayed } from './separate-cluster.ts'
+} from './facts/facts.ts'
+import { lastOn, mainLineage, membersOf, ownerOf, runningOn } from './facts/members.ts'
+import { type Missing, quorumOf, removedFrom, strangers } from './facts/quorum.ts'
+import { barredIn, barredPlace, isHeard, isProxyOfNobody } from './facts/reachability.ts'
+import { foundedAgain } from './facts/rebootstrap.ts'
+import { deafened, refusedChange, rejected } from './facts/rejected-requests.ts'
+import { strayed } from './facts/separate-cluster.ts'
 
 /** What somebody on the spot would complain about now. */
 export type Symptom = Fact & { readonly machine: string } & (
@@ -313,3 +313,12 @@ export const endings = (symptoms: readonly Symptom[]): readonly Of<'ended'>[] =>
 /** Whether a machine's last etcd still runs. */
 export const isRunning = (situation: Situation, machine: string): boolean =>
   lastOn(situation, machine)?.end === null
+
+/** Failures that an address or a token can explain. */
+export const isHurt = ({ kind }: Symptom): boolean =>
+  /^(?:ended|waits|apart|unheard|no-quorum|refused)$/.test(kind)
+
+type Restless = Extract<Symptom, { readonly kind: 'unsteady' | 'slow' }>
+
+export const restless = (symptoms: readonly Symptom[]): readonly Restless[] =>
+  symptoms.filter((one): one is Restless => one.kind === 'unsteady' || one.kind === 'slow')

@@ -1,4 +1,4 @@
-import type { Setting } from '../../analysis/diagnosis/facts.ts'
+import type { Setting } from '../../analysis/diagnosis/facts/facts.ts'
 import { FLAGS as FLAGS_34 } from '../../etcd/server/options/flag-table.ts'
 import { FLAGS as FLAGS_04 } from '../../etcd/v04/options/flag-table.ts'
 import { lintUserData } from '../../machine/lint/lint.ts'

@@ -1,4 +1,5 @@
-import { createSeen, observe } from '../../../analysis/diagnosis/collect-facts.ts'
+import { createSeen } from '../../../analysis/diagnosis/facts/builder.ts'
+import { observe } from '../../../analysis/diagnosis/facts/collect.ts'
 import type { PlacedMember } from '../../../world/runtime/view.ts'
 import type { Simulation } from '../simulation.ts'
 

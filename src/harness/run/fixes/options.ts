@@ -1,4 +1,4 @@
-import type { Flags } from '../../../analysis/diagnosis/fix.ts'
+import type { Flags } from '../../../analysis/diagnosis/fixes/fix.ts'
 
 /**
  * User-data with other settings for etcd: changed wherever they stand, as an option below `etcd` or `etcd2`, as a

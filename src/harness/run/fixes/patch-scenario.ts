@@ -1,4 +1,9 @@
-import { type Change, FRESH_TOKEN, type Move, withFlags } from '../../../analysis/diagnosis/fix.ts'
+import {
+  type Change,
+  FRESH_TOKEN,
+  type Move,
+  withFlags,
+} from '../../../analysis/diagnosis/fixes/fix.ts'
 import { ms, seconds } from '../../../base/time.ts'
 import { mendedDocument } from '../../../machine/lint/autofix.ts'
 import type { Intervention } from '../../../world/runtime/action.ts'

@@ -1,6 +1,7 @@
-import { createSeen, observe, situationAfter } from '../../../analysis/diagnosis/collect-facts.ts'
 import { type Diagnosis, diagnosisOf, sayFollows } from '../../../analysis/diagnosis/diagnosis.ts'
 import { explain, explainCourse, keyOf } from '../../../analysis/diagnosis/engine.ts'
+import { createSeen } from '../../../analysis/diagnosis/facts/builder.ts'
+import { observe, situationAfter } from '../../../analysis/diagnosis/facts/collect.ts'
 import type { Explained } from '../../../analysis/diagnosis/finding.ts'
 import type { Symptom } from '../../../analysis/diagnosis/symptom.ts'
 import { seconds } from '../../../base/time.ts'

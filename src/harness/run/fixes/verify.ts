@@ -1,6 +1,6 @@
-import { newcomerIn } from '../../../analysis/diagnosis/commands/rejected.ts'
+import { newcomerIn } from '../../../analysis/diagnosis/facts/rejected-requests.ts'
 import type { Explained } from '../../../analysis/diagnosis/finding.ts'
-import type { Cure, Move } from '../../../analysis/diagnosis/fix.ts'
+import type { Cure, Move } from '../../../analysis/diagnosis/fixes/fix.ts'
 import { type Symptom, sayAt } from '../../../analysis/diagnosis/symptom.ts'
 import { type Micros, ms, type SimTime, seconds } from '../../../base/time.ts'
 import { classifyUserData } from '../../../machine/cloudinit/user-data.ts'

@@ -1,0 +1,201 @@
+import type { SimTime } from '../../../base/time.ts'
+import type { Edition } from '../../../base/version.ts'
+import type { BarredWhy } from '../../../sim/network/event.ts'
+import type { TraceEvent } from '../../../world/trace/event.ts'
+import type {
+  Asked,
+  Complaint,
+  End,
+  Fact,
+  Leadership,
+  Listed,
+  OddDisk,
+  Situation,
+  StandIn,
+  Start,
+  StartStep,
+} from './facts.ts'
+
+/** The event of a kind. */
+export type EventOf<K extends TraceEvent['kind']> = Extract<TraceEvent, { readonly kind: K }>
+
+/** When and where an event was told; no machine is the empty text. */
+export interface Told extends Fact {
+  readonly machine: string
+}
+
+/** Takes an event of a kind into account. */
+export type Handler<K extends TraceEvent['kind']> = (
+  seen: Seen,
+  event: EventOf<K>,
+  told: Told,
+) => void
+
+/** What an etcd process has said that matters most so far. */
+interface Voice {
+  words: string
+  weight: number
+}
+
+interface EtcdProcess {
+  readonly begun: number
+  readonly byHand: StartStep | null
+  readonly voice: Voice
+  /** Null until it has read its settings. */
+  start: Start | null
+}
+
+type Mutable<T> = { -readonly [K in keyof T]: T[K] }
+type List<T> = T extends readonly (infer E)[] ? E[] : never
+
+/** A situation in the making, with what only its making needs. */
+export interface Seen {
+  readonly edition: Edition
+  readonly starts: Start[]
+  readonly stillborn: List<Situation['stillborn']>
+  readonly lists: Map<string, Map<string, Listed>>
+  readonly leaders: Map<string, Leadership>
+  readonly lostDisks: Told[]
+  readonly down: Map<string, Fact & { readonly how: 'off' | 'paused' }>
+  readonly cut: Map<string, Fact>
+  faults: Situation['faults']
+  readonly planted: string[]
+  readonly skews: Map<string, Fact & { readonly byUs: number }>
+  touchedAt: number
+  refusals: readonly Asked[]
+  complaints: readonly Complaint[]
+  /** Commands of etcdctl that have not ended. */
+  readonly typed: Map<string, Complaint>
+  readonly learners: Set<string>
+  /** `v2 /a`: keys that clients have written, and by which API. */
+  readonly written: Map<string, string>
+  readonly odd: Map<string, OddDisk>
+  readonly failures: List<Situation['failures']>
+  readonly wanted: Map<string, Fact>
+  readonly unprepared: Map<string, Fact>
+  readonly shortLived: List<Situation['shortLived']>
+  readonly unitTroubles: Map<string, readonly (Fact & { readonly text: string })[]>
+  readonly standIns: Map<string, StandIn>
+  readonly flaws: List<Situation['flaws']>
+  slowWrite: Situation['slowWrite']
+  wroteAt: SimTime
+  readonly barred: Map<string, ReadonlyMap<string, Fact & { readonly why: BarredWhy }>>
+  readonly overloaded: Map<string, Fact>
+  /** By machine: when it went on after its last pause. */
+  readonly resumed: Map<string, SimTime>
+  /** Addresses of machines that have got others. */
+  readonly moved: Map<string, readonly string[]>
+  /** By machine and lineage: the name of a cluster that shares its id with another one. */
+  readonly alone: Map<string, string>
+  /** By machine, newest last. */
+  readonly running: Map<string, readonly Start[]>
+  /** Starts that are to end, so that their end is no trouble. */
+  readonly toEnd: Set<Start>
+  /** Steps whose process has not been told yet. */
+  readonly byHand: Map<string, readonly StartStep[]>
+  readonly processes: Map<number, EtcdProcess>
+  readonly lastProcess: Map<string, number>
+  /** Units named after etcd, by process, with the number of their start. */
+  readonly units: Map<number, { readonly unit: string; readonly seq: number }>
+  readonly pending: Map<string, Mutable<Asked>>
+  /** Keys with a lifetime: since when, and for how long. */
+  readonly lifetimes: Map<string, { readonly at: number; readonly ttlSeconds: number }>
+}
+
+/** Nothing has happened yet. */
+export function createSeen(edition: Edition): Seen {
+  return {
+    edition,
+    starts: [],
+    stillborn: [],
+    lists: new Map(),
+    leaders: new Map(),
+    lostDisks: [],
+    down: new Map(),
+    cut: new Map(),
+    faults: [],
+    planted: [],
+    skews: new Map(),
+    touchedAt: 0,
+    refusals: [],
+    complaints: [],
+    typed: new Map(),
+    learners: new Set(),
+    written: new Map(),
+    odd: new Map(),
+    failures: [],
+    wanted: new Map(),
+    unprepared: new Map(),
+    shortLived: [],
+    unitTroubles: new Map(),
+    standIns: new Map(),
+    flaws: [],
+    slowWrite: null,
+    wroteAt: 0,
+    barred: new Map(),
+    overloaded: new Map(),
+    resumed: new Map(),
+    moved: new Map(),
+    alone: new Map(),
+    running: new Map(),
+    toEnd: new Set(),
+    byHand: new Map(),
+    processes: new Map(),
+    lastProcess: new Map(),
+    units: new Map(),
+    pending: new Map(),
+    lifetimes: new Map(),
+  }
+}
+
+/** The running etcd of a name on a machine; the newest one when the name says nothing. */
+export function memberOn({ running }: Seen, machine: string, name: string): Start | undefined {
+  const own = running.get(machine)
+  if (own === undefined || own.length < 2) return own?.[0]
+  return own.findLast(({ config }) => config.name === name) ?? own.at(-1)
+}
+
+/** Notes the end of an etcd, once. */
+export function endStart(seen: Seen, start: Start, end: End): void {
+  start.end ??= end
+  const { machine, lineage } = start
+  const others = (seen.running.get(machine) ?? []).filter((one) => one !== start)
+  seen.running.set(machine, others)
+  const known = seen.leaders.get(lineage)
+  if (known?.machine !== machine) return
+  seen.leaders.set(lineage, { ...known, at: end.at, seq: end.seq, machine: null })
+}
+
+/** Puts a member on the list of the cluster that a member tells of. */
+export function takeOn(
+  seen: Seen,
+  { lineage, machine, id: ownId }: Start,
+  fact: Fact,
+  [id, url]: readonly [string, string],
+): void {
+  if (lineage === '') return
+  const list = seen.lists.get(lineage) ?? new Map<string, Listed>()
+  seen.lists.set(lineage, list)
+  const known = list.get(id)
+  // A log that is read again tells all its changes again. Ids of 3.4 never return; names of 0.4 do,
+  // and the leader is the first to know.
+  const isBack = seen.edition === '0.4' && seen.leaders.get(lineage)?.machine === machine
+  if (known === undefined || (known.removed !== null && isBack)) {
+    list.set(id, { ...fact, id, url, removed: null })
+  } else if (seen.edition === '0.4' && id === ownId && url !== '') known.url = url
+}
+
+/** Takes a member off the list. A running one that an operator removes is to end. */
+export function takeOff(seen: Seen, id: string, { at, seq, machine }: Told, name: string): void {
+  const own = memberOn(seen, machine, name)
+  const listed = seen.lists.get(own?.lineage ?? '')?.get(id)
+  if (own === undefined || listed === undefined || listed.removed !== null) return
+  if (seen.edition === '0.4' && seen.leaders.get(own.lineage)?.machine !== machine) return
+  listed.removed = { at, seq, by: machine }
+  if (own.config.traits.includes('forced')) return
+  for (const starts of seen.running.values()) {
+    for (const start of starts) {
+      if (start.id === id && start.lineage === own.lineage) seen.toEnd.add(start)
+    }
+  }
+}

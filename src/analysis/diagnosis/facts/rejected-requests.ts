@@ -1,0 +1,69 @@
+import type { Asked, Complaint, Fact, Situation } from './facts.ts'
+import { mainLineage, membersOf, ownerOf, placeOf, portOf, runningOn } from './members.ts'
+import { quorumOf } from './quorum.ts'
+import { isHidden } from './reachability.ts'
+
+/** etcdctl says no more than this when nobody answers. */
+export const SILENCE = /context deadline exceeded/
+
+/** A command as it was typed, cut short. */
+export const commandOf = ({ args }: Pick<Complaint, 'args'>): string => {
+  const text = args.join(' ')
+  return `etcdctl ${text.length > 40 ? `${text.slice(0, 39)}…` : text}`
+}
+
+/** Complaints that say what is wrong, each with the machine that was asked. */
+export const rejected = (
+  situation: Situation,
+): readonly (Fact & { readonly machine: string; readonly complaint: Complaint })[] =>
+  situation.complaints
+    .filter(({ output }) => !SILENCE.test(output))
+    .map((complaint) => {
+      const { at, seq, endpoints, via } = complaint
+      return { at, seq, machine: ownerOf(situation, endpoints[0] ?? '') ?? via, complaint }
+    })
+
+/** Commands to which nobody answered, as the machine that was asked does not listen there. */
+export const deafened = (situation: Situation): readonly Asked[] =>
+  situation.complaints.flatMap((complaint): readonly Asked[] => {
+    const { at, seq, id, via, output, endpoints } = complaint
+    const [url = ''] = endpoints
+    const machine = ownerOf(situation, url) ?? via
+    const start = runningOn(situation, machine)
+    const isOpen = start?.config.clientListen.some(
+      (place) => portOf(place) === portOf(url) && (via === machine || !isHidden(place)),
+    )
+    const isBarred = situation.barred.get(via)?.has(placeOf(url)) === true
+    if (SILENCE.test(output) && isBarred) {
+      const answer = { status: null, failure: 'dial-timeout', body: '' }
+      return [{ at, seq, id, via, method: 'GET', url, sent: '', ...answer }]
+    }
+    const isKnown = situation.starts.some((one) => one.machine === machine)
+    if (!SILENCE.test(output) || isOpen === true) return []
+    if (start === undefined && isKnown) return []
+    const answer = { status: null, failure: 'refused', body: '' }
+    return [{ at, seq, id, via, method: 'GET', url, sent: '', ...answer }]
+  })
+
+/** The peer URL that somebody wanted to add to the list; undefined for other requests. */
+export const newcomerIn = ({ method, url, sent }: Asked): string | undefined =>
+  method === 'POST' && /\/v2\/members$/.test(url) ? /"(http[^"]+)"/.exec(sent)?.[1] : undefined
+
+/** The id of the member, or its machine as `$m2`, that somebody wanted to take off the list. */
+export const leaverIn = ({ method, url }: Asked): string | undefined =>
+  method === 'DELETE' ? /\/v2\/members\/([^/]+)$/.exec(url)?.[1] : undefined
+
+/** The machine that a cluster with a majority did not let in or out, although nothing has changed since. */
+export function refusedChange(situation: Situation, asked: Asked): string | undefined {
+  const url = newcomerIn(asked)
+  const lineage = mainLineage(situation)
+  const { present, needed } = quorumOf(situation, lineage)
+  const leaver = leaverIn(asked)
+  if (leaver !== undefined && present.length >= needed) {
+    const listed = membersOf(situation, lineage).find(({ id }) => id === leaver)
+    return leaver.startsWith('$') ? leaver.slice(1) : ownerOf(situation, listed?.url ?? '')
+  }
+  const isIn = membersOf(situation, lineage).some((listed) => listed.url === url)
+  if (url === undefined || isIn || present.length < needed) return undefined
+  return ownerOf(situation, url) ?? asked.via
+}

@@ -1,0 +1,32 @@
+import { seconds } from '../../../base/time.ts'
+import type { Intervention } from '../../../world/runtime/action.ts'
+import type { Complaint, Situation } from '../facts/facts.ts'
+import type { Finding } from '../finding.ts'
+import { type Flags, type Move, startAgain, stopEtcd } from './fix.ts'
+
+/** What is said of a command that was refused. */
+export type CommandFinding = Pick<Finding, 'name' | 'sentence' | 'remedy' | 'cures'>
+
+/** The same command with other words; the trial looks for its answer. */
+export const retyped = (
+  { id, via, endpoints }: Complaint,
+  args: readonly string[],
+  as = `again-${id}`,
+): Extract<Intervention, { readonly kind: 'etcdctl' }> => ({
+  kind: 'etcdctl',
+  id: `cure:${as}`,
+  via,
+  args,
+  input: '',
+  endpoints,
+  limitUs: null,
+})
+
+/** Starts all members again with other flags: a leader takes its time to hand over before it ends. */
+export function restarting({ starts }: Situation, flags: Flags): readonly Move[] {
+  const members = starts.filter(({ end }) => end === null)
+  return [
+    ...members.map((start) => ({ afterUs: 0, does: stopEtcd(start) })),
+    ...members.map((start) => ({ afterUs: seconds(8), does: startAgain(start, flags) })),
+  ]
+}

@@ -1,0 +1,107 @@
+import { sayNames } from '../../../../base/text/name-list.ts'
+import type { Situation, Start } from '../../facts/facts.ts'
+import { hostOf, isLoopback, mainLineage, placeOf, urlsIn } from '../../facts/members.ts'
+import type { Finding, Suspect } from '../../finding.ts'
+import { foundTogether } from '../../fixes/fix.ts'
+import { joinFormed } from '../../fixes/sequential-join.ts'
+import type { Symptom } from '../../symptom.ts'
+
+/** Whether the list of one founder has the machine of another one, at whatever port and with whatever scheme. */
+const isNamedBy = (one: Start, other: Start): boolean =>
+  urlsIn(other.config.cluster).some((url) =>
+    one.config.peerUrls.some(
+      (own) =>
+        placeOf(url) === placeOf(own) ||
+        (one.machine !== other.machine && hostOf(url) === hostOf(own)),
+    ),
+  )
+
+/** Founders that name each other and do not agree on the whole list or on `--initial-cluster-token`. */
+export const rivalFounders: Suspect = (situation, symptoms) => {
+  const founders = situation.starts.filter(
+    ({ founded, end, config }) =>
+      founded && end === null && config.discovery === '' && !config.peerUrls.every(isLoopback),
+  )
+  const told = new Set<Start>()
+  return founders.flatMap((first): readonly Finding[] => {
+    if (told.has(first)) return []
+    const all = founders.filter(
+      (one) => one === first || (isNamedBy(one, first) && isNamedBy(first, one)),
+    )
+    const lineages = [...new Set(all.map(({ lineage }) => lineage))]
+    const groups = lineages
+      .map((lineage) => all.filter((one) => one.lineage === lineage))
+      .sort((a, b) => b.length - a.length)
+    const [most, least] = [groups[0]?.[0], groups.at(-1)?.[0]]
+    if (lineages.length < 2 || most === undefined || least === undefined) return []
+    for (const one of all) told.add(one)
+    return [disagreement(situation, symptoms, { all, most, least })]
+  })
+}
+
+interface Founders {
+  readonly all: readonly Start[]
+  /** One of those who agree with most others, and one of those who agree with fewest. */
+  readonly most: Start
+  readonly least: Start
+}
+
+function disagreement(
+  situation: Situation,
+  symptoms: readonly Symptom[],
+  founders: Founders,
+): Finding {
+  const { all, most, least } = founders
+  const names = sayNames(all.map(({ machine }) => machine))
+  const lineages = new Set(all.map(({ lineage }) => lineage))
+  return {
+    name: 'founders-disagree',
+    machine: least.machine,
+    also: [most, ...all].map(({ machine }) => machine),
+    at: least.at,
+    seq: least.seq,
+    sentence:
+      most.config.cluster === least.config.cluster
+        ? `${names} were started with the same members and different --initial-cluster-token: their clusters have different ids, and each drops what the other sends.`
+        : `${names} were started with different lists, so that they have founded ${lineages.size} clusters in place of one: --initial-cluster ${sayDifference(founders)}.`,
+    ...uniting(situation, all),
+    explains: symptoms.filter(
+      (one) =>
+        // A call that is refused has a reason of its own.
+        (all.some(({ machine }) => machine === one.machine) &&
+          !/^(?:refused|rejected|unanswered)$/.test(one.kind)) ||
+        ('lineage' in one && lineages.has(one.lineage)),
+    ),
+    isProven: true,
+  }
+}
+
+/** Where some of them are a cluster already, it has keys: then the others join it. */
+function uniting(situation: Situation, all: readonly Start[]): Pick<Finding, 'remedy' | 'cures'> {
+  const main = mainLineage(situation)
+  const formed = all.filter(({ lineage }) => lineage === main)
+  const apart = all.filter(({ lineage }) => lineage !== main)
+  if (formed.length > 0 && apart.length > 0) return joinFormed(situation, main, apart)
+  const { list, cure } = foundTogether(situation, all)
+  return {
+    remedy: `Stop them, empty their data directories, and start all with the same --initial-cluster-token and the same list: --initial-cluster=${list}.`,
+    cures: [cure],
+  }
+}
+
+/** What only one of two lists has, and who was started with it. */
+function sayDifference({ all, most, least }: Founders): string {
+  const [here, there] = [most, least].map(({ config }) => config.cluster.split(','))
+  const only = (own: readonly string[] = [], others: readonly string[] = []): string =>
+    own.filter((pair) => !others.includes(pair)).join(' and ')
+  const ownersOf = ({ config }: Start): string =>
+    sayNames(all.filter((one) => one.config.cluster === config.cluster).map((one) => one.machine))
+  const sides = [
+    [ownersOf(most), only(here, there)],
+    [ownersOf(least), only(there, here)],
+  ]
+  return sides
+    .map(([owners, pairs]) => `of ${owners} ${pairs === '' ? 'has not' : `has ${pairs}`}`)
+    .sort((a, b) => Number(a.endsWith(' has not')) - Number(b.endsWith(' has not')))
+    .join(', that ')
+}

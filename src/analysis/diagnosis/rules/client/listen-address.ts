@@ -1,0 +1,57 @@
+import type { Asked } from '../../facts/facts.ts'
+import { isLoopback, placeOf, portOf, runningOn } from '../../facts/members.ts'
+import { isHidden } from '../../facts/reachability.ts'
+import type { Finding, Suspect } from '../../finding.ts'
+import { clientFlags, type Flags, inTurn, startAgain, stopEtcd } from '../../fixes/fix.ts'
+
+/** A call that an etcd refuses which listens on the port that was called, on other addresses. */
+interface Unheard {
+  readonly machine: string
+  readonly asked: Asked
+  /** Where it listens on that port; at least one. */
+  readonly places: readonly string[]
+  /** With which it would hear everybody. */
+  readonly flags: Flags
+}
+
+type Told = Pick<Finding, 'name' | 'sentence' | 'remedy'>
+
+/** @param tell What is said of a call; undefined for what is no such trouble. */
+const unheardCalls =
+  (tell: (call: Unheard) => Told | undefined): Suspect =>
+  (situation, symptoms) =>
+    symptoms.flatMap((symptom): readonly Finding[] => {
+      if (symptom.kind !== 'refused' || symptom.asked.failure !== 'refused') return []
+      const { machine, asked } = symptom
+      const start = runningOn(situation, machine)
+      const port = portOf(asked.url)
+      const places = start?.config.clientListen.filter((place) => portOf(place) === port) ?? []
+      if (start === undefined || places.length === 0) return []
+      const flags = clientFlags(situation, machine, port)
+      const told = tell({ machine, asked, places, flags })
+      if (told === undefined) return []
+      const cure = inTurn([[stopEtcd(start)], [startAgain(start, flags)]])
+      const facts = { machine, at: start.at, seq: start.seq, explains: [symptom] }
+      return [{ ...told, ...facts, isProven: true, cures: [cure] }]
+    })
+
+/** A client outside calls an etcd that hears its own machine only. */
+export const listensToItself = unheardCalls(({ machine, asked, places, flags }) => {
+  if (!places.some(isHidden) || asked.via === machine) return undefined
+  const written = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`)
+  return {
+    name: 'listens-to-itself',
+    sentence: `The etcd of ${machine} listens on ${places.join(', ')}: it can only be reached from ${machine} itself, not from ${asked.via}.`,
+    remedy: `Start it with ${written.join(' and ')}.`,
+  }
+})
+
+/** A program on the machine itself, such as fleet, calls an etcd that listens on another address only. */
+export const listensElsewhere = unheardCalls(({ machine, asked, places, flags }) => {
+  if (!isLoopback(asked.url)) return undefined
+  return {
+    name: 'listens-elsewhere',
+    sentence: `The etcd of ${machine} listens for clients on ${places.join(', ')} only: whoever calls ${placeOf(asked.url)} on ${machine} itself, as fleet and etcdctl do, is refused.`,
+    remedy: `Let it listen on all addresses: listen-client-urls=${flags['listen-client-urls']}.`,
+  }
+})

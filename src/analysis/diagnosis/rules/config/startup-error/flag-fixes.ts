@@ -1,0 +1,148 @@
+import type { EtcdConfigured } from '../../../../../etcd/shared/event.ts'
+import type { Situation, StartStep } from '../../../facts/facts.ts'
+import { hostOf, mainLineage, placeOf, portOf } from '../../../facts/members.ts'
+import { type Cure, type Flags, inTurn, startAgain, withFlags } from '../../../fixes/fix.ts'
+import type { Symptom } from '../../../symptom.ts'
+
+/** What a refused setting means, and the flags that mend it; no flags: nothing can be tried. */
+interface Refusal {
+  /** False: the words may as well be an effect of something else. True when left out. */
+  readonly isProven?: boolean
+  readonly name: string
+  readonly sentence: string
+  readonly remedy: string
+  readonly flags?: Flags
+  /** In place of flags where more than this machine has to change. */
+  readonly cures?: readonly Cure[]
+}
+
+/** An etcd that refused its settings; `byHand` is the step that started it, if one did. */
+interface Refused {
+  readonly situation: Situation
+  readonly machine: string
+  readonly byHand: StartStep | null
+  /** Null when it has not come so far as to read its settings. */
+  readonly config: EtcdConfigured | null
+}
+
+/** Words of a refusal, and what they mean; undefined when they mean something else this time. */
+export interface KnownWords {
+  readonly words: RegExp
+  readonly tell: (refused: Refused, match: readonly string[]) => Refusal | undefined
+}
+
+/** The value of a flag as a step or the user-data gave it, by flag, variable or option. */
+export function given({ situation, machine, byHand, config }: Refused, flag: string): string {
+  if (byHand === null) {
+    const known = config === null ? '' : readBy(config, flag)
+    return known === '' ? written(situation, machine, flag) : known
+  }
+  const variable = `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`
+  const place =
+    byHand?.args.findIndex((arg) => arg.replace(/^--?/, '').split('=')[0] === flag) ?? -1
+  const arg = byHand?.args[place] ?? ''
+  return arg.includes('=') ? arg.slice(arg.indexOf('=') + 1) : (byHand?.env[variable] ?? '')
+}
+
+function written({ documents, addresses }: Situation, machine: string, flag: string): string {
+  const variable = `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`
+  const places = [`^\\s+${flag.replaceAll('-', '[-_]')}: *`, `\\s--?${flag}=`, `${variable}=`]
+  const [own = '', other = own] = addresses.get(machine) ?? []
+  const value = new RegExp(`(?:${places.join('|')})"?([^"\\s]+)`, 'm').exec(
+    documents.get(machine) ?? '',
+  )?.[1]
+  return (value ?? '').replaceAll('$private_ipv4', own).replaceAll('$public_ipv4', other)
+}
+
+/** The value that counted, where a unit has started it. */
+function readBy({ cluster, name, peerUrls }: EtcdConfigured, flag: string): string {
+  if (flag === 'initial-cluster') return cluster
+  if (flag === 'name') return name
+  return flag === 'initial-advertise-peer-urls' ? peerUrls.join(',') : ''
+}
+
+/** All flags that hold URLs. */
+export const URL_FLAGS: readonly string[] = [
+  ...['initial-cluster', 'listen-peer-urls', 'initial-advertise-peer-urls'],
+  ...['listen-client-urls', 'advertise-client-urls'],
+]
+
+const withPort = (url: string, port: string): string =>
+  portOf(url) === '' ? `${url}:${port}` : url
+
+/** The same for the list of members, where URLs lack their port there, too. */
+export function withPorts(refused: Refused): Flags {
+  const cluster = given(refused, 'initial-cluster')
+  const mended = cluster
+    .split(',')
+    .map((pair) => {
+      const [name = '', url = ''] = pair.split('=')
+      return `${name}=${withPort(url, '2380')}`
+    })
+    .join(',')
+  return cluster === '' || mended === cluster ? {} : { 'initial-cluster': mended }
+}
+
+/** What somebody most likely meant; undefined when nobody can tell. */
+export function mendedValue(situation: Situation, flag: string, value: string): string | undefined {
+  if (flag === 'initial-cluster-state') return mainLineage(situation) === '' ? 'new' : 'existing'
+  if (flag.endsWith('-urls')) {
+    const port = flag.includes('peer') ? '2380' : '2379'
+    const urls = value.split(',').map((url) => withPort(`http://${placeOf(url.trim())}`, port))
+    return urls.every((url) => portOf(url) !== '') ? urls.join(',') : undefined
+  }
+  if (/^(?:yes|on|enabled?)$/i.test(value)) return 'true'
+  return /^(?:no|off|disabled?)$/i.test(value) ? 'false' : undefined
+}
+
+/** Flags with URLs that lack their scheme, with it: whoever forgot it once did so everywhere. */
+export const mendedUrls = (refused: Refused): Flags =>
+  Object.fromEntries(
+    URL_FLAGS.flatMap((flag) => {
+      const value = given(refused, flag)
+      if (!flag.endsWith('-urls') || value === '' || value.includes('://')) return []
+      const mended = mendedValue(refused.situation, flag, value)
+      return mended === undefined ? [] : [[flag, mended]]
+    }),
+  )
+
+/** Flags by which a member listens on a URL, and gives it out. */
+export const peerFlags = (url: string): Flags => ({
+  'listen-peer-urls': url,
+  'initial-advertise-peer-urls': url,
+})
+
+/** The entry of a list that leads to a machine; undefined when none does. */
+export const entryOf = ({ situation, machine }: Refused, cluster: string): string | undefined =>
+  cluster
+    .split(',')
+    .find((pair) =>
+      (situation.addresses.get(machine) ?? []).includes(hostOf(pair.split('=')[1] ?? '')),
+    )
+
+/** An etcd that ended by itself, or never began. */
+export type Failed = Extract<Symptom, { readonly kind: 'ended' | 'not-started' }>
+
+/** Starts the etcd with other settings; whoever never was a member is made anew with them in its user-data. */
+export function curesBy({ starts }: Situation, symptom: Failed, flags: Flags): readonly Cure[] {
+  const { machine } = symptom
+  const { byHand } = symptom.kind === 'ended' ? symptom.start : symptom
+  if (byHand !== null) return [inTurn([[withFlags(byHand, flags)]])]
+  const hasServed = starts.some((start) => start.machine === machine && start.serving !== null)
+  return hasServed && symptom.kind === 'ended'
+    ? [inTurn([[startAgain(symptom.start, flags)]])]
+    : [{ kind: 'anew', changes: [{ kind: 'flags', machine, from: 0, flags }] }]
+}
+
+/** Gives all machines whose `--initial-cluster` has a text another one in its place, and makes them anew. */
+export const relisted = ({ starts }: Situation, find: string, put: string): readonly Cure[] => [
+  {
+    kind: 'anew',
+    changes: starts
+      .filter(({ config }) => config.cluster.includes(find))
+      .map(({ machine, config }) => {
+        const flags = { 'initial-cluster': config.cluster.replaceAll(find, put) }
+        return { kind: 'flags', machine, from: 0, flags }
+      }),
+  },
+]

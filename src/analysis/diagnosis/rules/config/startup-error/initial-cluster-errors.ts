@@ -1,0 +1,136 @@
+import { addressOf, hostOf, mainLineage, ownerOf, portOf } from '../../../facts/members.ts'
+import { entryOf, given, type KnownWords, peerFlags, relisted } from './flag-fixes.ts'
+
+/**
+ * What etcd 3.4 says when `--initial-cluster` does not fit to the member itself. Source: etcd v3.4.23,
+ * etcdserver/config.go.
+ */
+export const LIST_WORDS: readonly KnownWords[] = [
+  {
+    words: /couldn't find local name "(.*?)" in the initial cluster/,
+    tell(refused, [, name = '']) {
+      const entry = entryOf(refused, given(refused, 'initial-cluster'))
+      const own = entry?.split('=')[0]
+      const url = given(refused, 'initial-advertise-peer-urls')
+      // Whoever joins has to be added first; that is told by another cause.
+      const isJoiner =
+        refused.config?.begins === 'existing' && mainLineage(refused.situation) !== ''
+      if (own === undefined && isJoiner) return undefined
+      if (own === undefined && url !== '') {
+        const list = `${given(refused, 'initial-cluster')},${name}=${url}`
+        return {
+          name: 'name-not-listed',
+          sentence: `${refused.machine} is not among the members of its own --initial-cluster.`,
+          remedy: `Write all members into it, on every machine the same: --initial-cluster=${list}.`,
+          flags: { 'initial-cluster': list },
+        }
+      }
+      return {
+        name: 'name-not-listed',
+        sentence: `The etcd of ${refused.machine} is called "${name}", and --initial-cluster has no such name${own === undefined ? '' : `: there its address is that of "${own}"`}.`,
+        remedy: `Write one name into --name and into the entry of ${refused.machine} in --initial-cluster.`,
+        ...(own === undefined ? {} : { flags: { name: own } }),
+      }
+    },
+  },
+  {
+    words: /--initial-cluster has \S*?=(\S+) but missing from --initial-advertise-peer-urls=(\S+)/,
+    tell(refused, [, listed = '', told = '']) {
+      const { situation, machine } = refused
+      const owner = ownerOf(situation, listed)
+      const own = entryOf(refused, given(refused, 'initial-cluster'))?.split('=')[0]
+      if (owner !== undefined && owner !== machine && own !== undefined) {
+        return {
+          name: 'duplicate-name',
+          sentence: `The etcd of ${machine} has the name that --initial-cluster gives to ${owner}.`,
+          remedy: `Start it under its own name: --name=${own}.`,
+          flags: { name: own },
+        }
+      }
+      if (listed === told.replace('http:', 'https:')) {
+        return {
+          name: 'addresses-differ',
+          sentence: `--initial-cluster has https:// for ${machine}, and its peer address is ${told}: without certificates it speaks plain HTTP.`,
+          remedy: `Write ${told} for ${machine} into --initial-cluster of every machine, and empty the data directories of those that have run with the other one.`,
+          cures: relisted(situation, listed, told),
+        }
+      }
+      const sentence = `--initial-cluster has ${listed} for ${machine}, and --initial-advertise-peer-urls says ${told}.`
+      const addresses = situation.addresses.get(machine) ?? []
+      if (!addresses.includes(hostOf(listed)) && addresses.includes(hostOf(told))) {
+        return {
+          name: 'addresses-differ',
+          sentence: `${sentence} The second is right.`,
+          remedy: `Write ${told} into --initial-cluster, on every machine, and begin again with empty disks.`,
+          cures: relisted(situation, listed, told),
+        }
+      }
+      return {
+        name: 'addresses-differ',
+        sentence,
+        remedy: `Write the same URL into both, such as --initial-advertise-peer-urls=${listed}.`,
+        flags: peerFlags(listed),
+      }
+    },
+  },
+  {
+    words: /--initial-advertise-peer-urls has (\S+) but missing from --initial-cluster=(\S+)/,
+    tell(refused, [, told = '', whole = '']) {
+      const name = whole.split('=')[0] ?? ''
+      const listed = given(refused, 'initial-cluster')
+        .split(',')
+        .flatMap((pair) => (pair.startsWith(`${name}=`) ? [pair.slice(name.length + 1)] : []))
+      const { machine } = refused
+      return {
+        name: 'addresses-differ',
+        sentence: `${machine} gives out ${told} as its peer address, and --initial-cluster does not have it.`,
+        remedy:
+          listed.length === 0
+            ? `Write ${told} into the entry of ${machine} in --initial-cluster.`
+            : `Give out what the list has: --initial-advertise-peer-urls=${listed.join(',')}; or write ${name}=${told} into the --initial-cluster of every machine.`,
+        ...(listed.length === 0
+          ? {}
+          : { flags: { 'initial-advertise-peer-urls': listed.join(',') } }),
+      }
+    },
+  },
+  {
+    words: /failed to resolve \S+ to match --initial-cluster=/,
+    tell(refused) {
+      const flags = ['initial-advertise-peer-urls', 'initial-cluster'].flatMap((flag) => {
+        const value = given(refused, flag)
+        return value === '' ? [] : [[flag, [...new Set(value.split(','))].join(',')] as const]
+      })
+      return {
+        name: 'addresses-differ',
+        sentence: `One peer address of ${refused.machine} is written twice, in --initial-cluster or in --initial-advertise-peer-urls, and etcd counts them.`,
+        remedy: `Write it once: ${flags.map(([flag, value]) => `--${flag}=${value}`).join(' and ')}.`,
+        flags: Object.fromEntries(flags),
+      }
+    },
+  },
+  {
+    words: /initial cluster (\S+) has duplicate url/,
+    tell({ situation, machine }, [, cluster = '']) {
+      const owners = new Map(
+        situation.starts.map((start) => [start.config.name, addressOf(situation, start.machine)]),
+      )
+      const pairs = cluster.split(',').map((pair) => {
+        const [name = '', url = ''] = pair.split('=')
+        const owner = owners.get(name)
+        return [name, owner === undefined ? url : `http://${owner}:${portOf(url)}`] as const
+      })
+      const own = pairs.find(([, url]) => hostOf(url) === addressOf(situation, machine))?.[1]
+      const list = pairs.map((pair) => pair.join('=')).join(',')
+      return {
+        name: 'one-address-for-all',
+        sentence:
+          '--initial-cluster has one URL for several members, and each needs one that leads to it alone.',
+        remedy: `Write the address of each machine: --initial-cluster=${list}, and the same into --initial-advertise-peer-urls.`,
+        ...(own === undefined
+          ? {}
+          : { flags: { 'initial-cluster': list, 'initial-advertise-peer-urls': own } }),
+      }
+    },
+  },
+]

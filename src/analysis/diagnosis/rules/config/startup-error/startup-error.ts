@@ -1,0 +1,316 @@
+import { nearestName } from '../../../../../base/text/suggest.ts'
+import type { EtcdConfigured } from '../../../../../etcd/shared/event.ts'
+import { addressOf, hostOf, placeOf, portOf } from '../../../facts/members.ts'
+import type { Finding, Suspect } from '../../../finding.ts'
+import { on } from '../../../symptom.ts'
+import { METADATA } from '../user-data.ts'
+import {
+  curesBy,
+  type Failed,
+  given,
+  type KnownWords,
+  mendedUrls,
+  mendedValue,
+  URL_FLAGS,
+  withPorts,
+} from './flag-fixes.ts'
+import { VALUE_WORDS } from './flag-value-errors.ts'
+import { LIST_WORDS } from './initial-cluster-errors.ts'
+
+const CLIENT_PORT = { 'listen-client-urls': 'http://0.0.0.0:2379' } as const
+
+/** Whether an etcd takes the same port twice. */
+const isForBoth = (config: EtcdConfigured | null, port: string): boolean =>
+  config !== null &&
+  [config.clientListen, config.peerListen].every((places) =>
+    places.some((place) => portOf(place) === port),
+  )
+
+const WITH_METADATA = `[Unit]\n${METADATA}[Service]\nEnvironmentFile=/run/metadata/flatcar\n`
+
+/**
+ * What etcd 3.4 says when it refuses its settings. Source: etcd v3.4.23, embed/config.go, etcdmain/config.go,
+ * pkg/flags/flag.go, etcdserver/config.go.
+ */
+const KNOWN: readonly KnownWords[] = [
+  ...LIST_WORDS,
+  ...VALUE_WORDS,
+  {
+    words: /listen tcp (\S+): bind: cannot assign requested address/,
+    tell({ situation, machine, config }, [, place = '']) {
+      const all = situation.addresses.get(machine) ?? []
+      const own = all.filter((address) => address !== hostOf(place)).join(' and ')
+      const why = all.includes(hostOf(place))
+        ? 'which its provider leads to it, and which no interface of it has'
+        : 'which is no address of its own'
+      const isPeer = !/(?:2379|4001)$/.test(place)
+      const flag = isPeer ? 'listen-peer-urls' : 'listen-client-urls'
+      const url = `http://0.0.0.0:${portOf(place)}`
+      // The other port is opened later, and would be refused next.
+      const clients = config?.clientListen.filter((one) => hostOf(one) === hostOf(place)) ?? []
+      const more = clients.map((one) => `http://0.0.0.0:${portOf(one)}`)
+      return {
+        name: 'foreign-address',
+        sentence: `${machine} is to listen on ${hostOf(place)}, ${why}: it has ${own}.`,
+        remedy: `Start it with --${flag}=${url}; what others call is said by the flags with "advertise".`,
+        flags: {
+          ...(more.length === 0 ? {} : { 'listen-client-urls': more.join(',') }),
+          [flag]: url,
+        },
+      }
+    },
+  },
+  {
+    words: /listen tcp (\S+): bind: address already in use/,
+    tell: ({ machine, config }, [, place = '']) => ({
+      ...(isForBoth(config, portOf(place)) ? { flags: CLIENT_PORT } : {}),
+      name: 'port-taken',
+      sentence: isForBoth(config, portOf(place))
+        ? `The etcd of ${machine} is to listen on port ${portOf(place)} both for clients and for other members.`
+        : `Another program of ${machine} listens on port ${portOf(place)} already, most likely an etcd that was started before.`,
+      remedy: isForBoth(config, portOf(place))
+        ? `Give clients a port of their own: --listen-client-urls=${CLIENT_PORT['listen-client-urls']}.`
+        : `Stop the other one ("ss -ltnp" names it), or give this one ports, a name and a --data-dir of its own.`,
+    }),
+  },
+  {
+    words: /conflicting environment variable "?(ETCD_\w+)"? is shadowed/,
+    tell(refused, [, variable = '']) {
+      const flag = variable.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-')
+      const value = given(refused, flag)
+      return {
+        name: 'flag-and-variable',
+        sentence: `The flag --${flag} and the variable ${variable} are both set on ${refused.machine}, and etcd refuses to choose.`,
+        remedy: `Remove one of the two.`,
+        ...(value === '' ? {} : { flags: { [flag]: value } }),
+      }
+    },
+  },
+  {
+    words: /--advertise-client-urls is required when --listen-client-urls is set/,
+    tell({ situation, machine }) {
+      const url = `http://${addressOf(situation, machine)}:2379`
+      return {
+        name: 'not-advertised',
+        sentence: `${machine} is told where to listen for clients, and not under which address they find it.`,
+        remedy: `Add --advertise-client-urls=${url}.`,
+        flags: { 'advertise-client-urls': url },
+      }
+    },
+  },
+  {
+    words: /flag provided but not defined: -+(\S+)/,
+    tell(refused, [, flag = '']) {
+      const near = nearestName(flag, refused.situation.flags)
+      const isFree = near !== undefined && given(refused, near) === ''
+      return {
+        name: 'unknown-flag',
+        sentence: `The etcd of ${refused.machine} is started with the flag --${flag}, which it does not know.`,
+        remedy: isFree
+          ? `Write --${near} in its place.`
+          : `Correct its name or leave it out; "etcd --help" lists all flags.`,
+        flags: { [flag]: null, ...(isFree ? { [near]: given(refused, flag) } : {}) },
+      }
+    },
+  },
+  {
+    words: /invalid (?:boolean )?value "(.*?)" for (?:flag )?-{0,2}(\S+?): (.*?)(?:\. See 'etcd|$)/,
+    tell(refused, [, value = '', setting = '', why = '']) {
+      const { situation, machine } = refused
+      const flag = setting
+        .replace(/^ETCD_/, '')
+        .toLowerCase()
+        .replaceAll('_', '-')
+      const mended = mendedValue(situation, flag, value)
+      return {
+        name: 'wrong-value',
+        sentence: `The etcd of ${machine} does not understand ${setting}, which is "${value}": ${why}.`,
+        remedy:
+          mended === undefined
+            ? `Correct it; "etcd --help" says what --${flag} takes.`
+            : `Write ${mended}.`,
+        ...(mended === undefined
+          ? {}
+          : { flags: { ...mendedUrls(refused), ...withPorts(refused), [flag]: mended } }),
+      }
+    },
+  },
+  {
+    words: /error setting up initial cluster: (.*)/,
+    tell(refused, [, why = '']) {
+      const cluster = given(refused, 'initial-cluster')
+      const name = given(refused, 'name') || 'default'
+      const list = `${name}=${cluster}`
+      if (/["']/.test(cluster)) {
+        const plain = cluster.replace(/["']/g, '')
+        return {
+          name: 'wrong-value',
+          sentence: `--initial-cluster of ${refused.machine} has quotes in it, ${cluster}: etcd takes them for a part of the first name and the last address.`,
+          remedy: `Leave them out: --initial-cluster=${plain}.`,
+          flags: { 'initial-cluster': plain },
+        }
+      }
+      if (why.includes('must not contain a path')) {
+        const short = cluster.replace(/\/+(?=,|$)/g, '')
+        return {
+          name: 'wrong-value',
+          sentence: `The etcd of ${refused.machine} takes no URL with a path in --initial-cluster, and a slash at the end is one: "${cluster}".`,
+          remedy: `Leave the slash out: --initial-cluster=${short}.`,
+          flags: { 'initial-cluster': short },
+        }
+      }
+      return {
+        name: 'wrong-value',
+        sentence: `The etcd of ${refused.machine} cannot read its --initial-cluster, "${cluster}": ${why.replace(/: $/, '')}.`,
+        remedy: `Write a name before each URL, as in --initial-cluster=${cluster.includes('=') ? 'm1=http://10.10.10.1:2380' : list}.`,
+        ...(cluster.includes('=') ? {} : { flags: { 'initial-cluster': list } }),
+      }
+    },
+  },
+  {
+    words: /address (\S+): (too many colons in address|missing port in address)/,
+    tell({ machine }, [, address = '', why]) {
+      const place = placeOf(address)
+      return {
+        name: 'wrong-value',
+        sentence: `The addresses of etcd 0.4 are host and port, and ${machine} has "${address}": ${why}.`,
+        remedy: `Write -addr=${hostOf(place)}:4001 and -peer-addr=${hostOf(place)}:7001.`,
+        flags: { addr: `${hostOf(place)}:4001`, 'peer-addr': `${hostOf(place)}:7001` },
+      }
+    },
+  },
+  {
+    words: /fail joining the cluster via given peers/,
+    tell(refused) {
+      // Those that a token names are the business of others.
+      if (given(refused, 'peers') === '') return undefined
+      const peers = refused.situation.starts
+        .filter(({ end, serving }) => end === null && serving !== null)
+        .flatMap(({ config }) => config.peerUrls.map(placeOf))
+      const { machine, situation } = refused
+      if (peers.length === 0 && situation.starts[0]?.machine === machine) {
+        return {
+          name: 'nobody-founds',
+          isProven: false,
+          sentence: `${machine} was given peers to join (${given(refused, 'peers')}), and no member runs anywhere: in etcd 0.4 one machine has to begin without any.`,
+          remedy: `Leave "peers" out on ${machine}, which then founds the cluster; the others join it.`,
+          flags: { peers: null },
+        }
+      }
+      return {
+        name: 'no-peer-answers',
+        isProven: false,
+        sentence: `None of the peers that ${refused.machine} was given (${given(refused, 'peers')}) lets it in.`,
+        remedy: `Give it the peer address of a running member${peers.length === 0 ? '' : `: -peers=${peers.join(',')}`}.`,
+        ...(peers.length === 0 ? {} : { flags: { peers: peers.join(',') } }),
+      }
+    },
+  },
+  {
+    words: /multiple discovery or bootstrap flags are set/,
+    tell: ({ machine }) => ({
+      name: 'two-ways-to-begin',
+      sentence: `${machine} is told its members twice: by --initial-cluster and by --discovery.`,
+      remedy: 'Leave one of the two out.',
+      flags: { discovery: null },
+    }),
+  },
+  {
+    words: /expected IP in URL for binding \((\w+:\/\/:\d+)\)/,
+    tell: ({ machine }, [, url = '']) => ({
+      name: 'empty-address',
+      sentence: `The address on which ${machine} is to listen is empty ("${url}"): the variable in it has no value when etcd starts.`,
+      remedy:
+        'Below [Service] write "EnvironmentFile=/run/metadata/flatcar", and below [Unit] "Requires=coreos-metadata.service" and "After=coreos-metadata.service".',
+      cures: [
+        {
+          kind: 'anew',
+          changes: [{ kind: 'user-data', machine, find: '[Service]\n', put: WITH_METADATA }],
+        },
+      ],
+    }),
+  },
+  {
+    words: /expected IP in URL for binding \((\S+)\)/,
+    tell: ({ machine }, [, url = '']) => ({
+      name: 'name-to-listen-on',
+      sentence: `${machine} is to listen on ${url}, and etcd listens on addresses only, not on names.`,
+      remedy: `Write 0.0.0.0 in place of ${hostOf(url)} in the flags with "listen"; those with "advertise" take names.`,
+      flags: {
+        [placeOf(url).endsWith(':2379') ? 'listen-client-urls' : 'listen-peer-urls']:
+          `http://0.0.0.0:${portOf(url)}`,
+      },
+    }),
+  },
+  {
+    words:
+      /--election-timeout\[(\d+)ms\] should be at least as 5 times as --heartbeat-interval\[(\d+)ms\]/,
+    tell: ({ machine }, [, election, heartbeat = '']) => ({
+      name: 'election-too-soon',
+      sentence: `${machine} is to give a leader up after ${election} ms, and heartbeats come every ${heartbeat} ms.`,
+      remedy: `Start every member with --election-timeout=${Number(heartbeat) * 10}: ten heartbeats.`,
+      flags: { 'election-timeout': `${Number(heartbeat) * 10}` },
+    }),
+  },
+  {
+    words: /open (\S+\.ya?ml): no such file or directory/,
+    tell: ({ machine }, [, file = '']) => ({
+      name: 'no-config-file',
+      sentence: `The etcd of ${machine} is to read its settings from ${file}, and there is no such file.`,
+      remedy: 'Write the file, or leave --config-file out: then flags and variables count.',
+      flags: { 'config-file': null },
+    }),
+  },
+  {
+    words:
+      /KeyFile and CertFile|open (\S+): no such file or directory|must be provided for client url/,
+    tell: (refused, [, file]) => ({
+      name: 'no-certificate',
+      sentence: `The etcd of ${refused.machine} is to speak TLS, and ${file === undefined ? 'has no certificate' : `there is no ${file}`}.`,
+      remedy: 'Put certificate and key there and name both, or write http:// in place of https://.',
+      flags: Object.fromEntries(
+        URL_FLAGS.flatMap((flag) => {
+          const value = given(refused, flag)
+          return value.includes('https://') ? [[flag, value.replaceAll('https://', 'http://')]] : []
+        }),
+      ),
+    }),
+  },
+]
+
+/** Names of all refused settings. */
+export const REFUSED_SETTINGS: readonly string[] = [
+  ...['name-not-listed', 'addresses-differ', 'foreign-address', 'port-taken', 'flag-and-variable'],
+  ...['not-advertised', 'unknown-flag', 'two-ways-to-begin', 'name-to-listen-on', 'empty-address'],
+  ...[
+    'election-too-soon',
+    'no-certificate',
+    'one-address-for-all',
+    'wrong-value',
+    'no-peer-answers',
+    'no-config-file',
+    'stray-word',
+    'no-srv-record',
+    'full-disk',
+  ],
+]
+
+/** An etcd that refuses its settings says which, in words that not everybody understands. */
+export const refusedSetting: Suspect = (situation, symptoms) =>
+  symptoms
+    .filter((one): one is Failed => one.kind === 'ended' || one.kind === 'not-started')
+    .flatMap((symptom): readonly Finding[] => {
+      const { machine, at, seq } = symptom
+      const { byHand, words } = symptom.kind === 'ended' ? symptom.start : symptom
+      const config = symptom.kind === 'ended' ? symptom.start.config : null
+      for (const known of KNOWN) {
+        const match = known.words.exec(words)
+        if (match === null) continue
+        const refusal = known.tell({ situation, machine, byHand, config }, match)
+        if (refusal === undefined) continue
+        const { flags, cures: others, isProven = true, ...told } = refusal
+        const cures = others ?? (flags === undefined ? [] : curesBy(situation, symptom, flags))
+        return [{ ...told, machine, at, seq, explains: on(symptoms, machine), isProven, cures }]
+      }
+      return []
+    })

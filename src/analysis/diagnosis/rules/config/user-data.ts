@@ -1,0 +1,313 @@
+import type { Situation } from '../../facts/facts.ts'
+import { lastOn } from '../../facts/members.ts'
+import type { Finding, Suspect } from '../../finding.ts'
+import { type Cure, FRESH_TOKEN } from '../../fixes/fix.ts'
+import { on, type Symptom } from '../../symptom.ts'
+
+/** Flaws that keep etcd from what it was to do, the most decisive first. */
+const DECISIVE: readonly string[] = [
+  ...['UNIT_REFUSED', 'FLAG_AND_VARIABLE', 'UNIT_SUFFIX', 'INVALID_VALUE'],
+  ...['NEVER_STARTED', 'MASKED_AND_STARTED'],
+  ...['OTHER_ETCD', 'BOTH_ETCDS', 'SET_TWICE', 'NO_SETTINGS'],
+  ...['ADDRESS_WITH_SCHEME', 'ADDRESS_WITHOUT_PORT', 'ADDRESS_WITHOUT_HOST', 'DISCOVERY_URL'],
+  ...['TOKEN_SHAPE', 'UNKNOWN_VARIABLE', 'BLANK_BEHIND_BACKSLASH', 'IGNORED_LINE'],
+  ...['QUOTE_IN_OPTION', 'DROP_IN_SKIPPED', 'DROP_IN_SUFFIX', 'NO_DISCOVERY'],
+]
+
+type Flaw = Situation['flaws'][number]
+
+/** Names of flags and variables, and whatever stands in quotes. */
+const namesIn = (text: string): readonly string[] =>
+  [...text.matchAll(/--[a-z][a-z-]+|ETCD_\w+|"([^"]{4,})"/g)].map(([all, quoted]) => quoted ?? all)
+
+/** What `validate` knows of a document whose etcd has trouble: of several flaws the one that matters. */
+export const flawedDocument: Suspect = (situation, symptoms) => {
+  const machines = new Set(situation.flaws.map(({ machine }) => machine))
+  return [...machines].flatMap((machine): readonly Finding[] => {
+    const hurt = on(symptoms, machine).filter(({ kind }) =>
+      /^(?:ended|not-started|waits|apart|unheard)$/.test(kind),
+    )
+    const [first] = hurt
+    if (first === undefined) return symptoms.length === 0 ? unread(situation, machine) : []
+    const words = wordsOf(situation, first)
+    const isNamed = ({ message }: Flaw): boolean =>
+      namesIn(message).some((name) => words.includes(name))
+    const rankOf = ({ code }: Flaw): number => DECISIVE.findIndex((end) => code.endsWith(`_${end}`))
+    const own = situation.flaws.filter((one) => one.machine === machine)
+    const [flaw] = own
+      .filter((one) => rankOf(one) >= 0)
+      .filter((one) => fits(one, first))
+      .sort((a, b) => Number(isNamed(b)) - Number(isNamed(a)) || rankOf(a) - rankOf(b))
+    if (flaw === undefined) return []
+    const { at, seq, line, message, remedy } = flaw
+    return [
+      {
+        name: 'flawed-document',
+        machine,
+        at,
+        seq,
+        sentence: `Line ${line} of ${machine}'s user-data: ${message}`,
+        remedy: `${remedy} Then make ${machine} anew.`,
+        explains: hurt,
+        isProven: true,
+        cures: cureOfAll(
+          own.filter(({ code }) => code === flaw.code),
+          situation,
+        ),
+      },
+    ]
+  })
+}
+
+/** Settings that no etcd reads are worth a word although a machine alone misses nobody. */
+function unread(situation: Situation, machine: string): readonly Finding[] {
+  const flaw = situation.flaws.find(
+    (one) => one.machine === machine && /_(?:OTHER|BOTH)_ETCDS?$/.test(one.code),
+  )
+  if (flaw === undefined || lastOn(situation, machine)?.config.discovery !== '') return []
+  const { at, seq, line, message, remedy } = flaw
+  const sentence = `Line ${line} of ${machine}'s user-data: ${message}`
+  const facts = { name: 'flawed-document', machine, at, seq, sentence, remedy }
+  return [{ ...facts, explains: [], isNote: true, cures: [] }]
+}
+
+function wordsOf(situation: Situation, symptom: Symptom): string {
+  const said = symptom.kind === 'not-started' ? symptom.words : ''
+  return `${said} ${lastOn(situation, symptom.machine)?.words ?? ''}`
+}
+
+/** What starts etcd late or never says nothing about one that runs, and the other way round. */
+function fits({ code, message }: Flaw, { kind }: Symptom): boolean {
+  if (code.endsWith('_UNIT_SUFFIX')) return kind === 'not-started' && message.includes('"etcd')
+  if (code.endsWith('_INVALID_VALUE')) return kind === 'not-started' && /^No command/.test(message)
+  if (/_NO_(?:DISCOVERY|SETTINGS)$/.test(code)) return kind === 'apart'
+  if (kind === 'unheard') return /_(?:OTHER_ETCD|BOTH_ETCDS|SET_TWICE)$/.test(code)
+  return !/_(?:NEVER_STARTED|MASKED_AND_STARTED)$/.test(code) || kind === 'not-started'
+}
+
+/** The section that the etcd of an edition reads, and what it needs in it to be found. */
+const OLD_SETTINGS = [
+  'etcd',
+  'etcd:\n  addr: $private_ipv4:4001\n  peer-addr: $private_ipv4:7001\n',
+] as const
+const NEW_SETTINGS = [
+  'etcd2',
+  `etcd2:
+  initial-advertise-peer-urls: http://$private_ipv4:2380
+  listen-peer-urls: http://$private_ipv4:2380
+  advertise-client-urls: http://$private_ipv4:2379
+  listen-client-urls: http://0.0.0.0:2379
+`,
+] as const
+
+/** What mends flaws of one kind, all at once. */
+function cureOfAll(flaws: readonly Flaw[], situation: Situation): readonly Cure[] {
+  const all = flaws.map((flaw) => cureOf(flaw, situation))
+  const changes = all.flatMap(([first]) => (first?.kind === 'anew' ? first.changes : []))
+  const others = all.length === 1 ? (all[0] ?? []).slice(1) : []
+  return [...(changes.length === 0 ? [] : [{ kind: 'anew' as const, changes }]), ...others]
+}
+
+/** What mends a flaw, where that can be written for somebody. */
+export function cureOf(
+  { code, machine, message, remedy }: Flaw,
+  { edition, documents }: Situation,
+): readonly Cure[] {
+  // Machines of one cluster have one document: what kept them apart is mended on all.
+  const isOfAll = /_(?:OTHER_ETCD|BOTH_ETCDS|NO_SETTINGS|TOKEN_SHAPE|DISCOVERY_URL)$/.test(code)
+  const changed = (find: string, put: string): readonly Cure[] => [
+    { kind: 'anew', changes: [{ kind: 'user-data', machine: isOfAll ? '*' : machine, find, put }] },
+  ]
+  if (/_(?:TOKEN_SHAPE|DISCOVERY_URL)$/.test(code)) {
+    const [, text = ''] = /"([^"]+)"/.exec(message) ?? []
+    const isUrl = code.endsWith('_URL')
+    const token = `${isUrl ? 'https://discovery.etcd.io' : ''}/${FRESH_TOKEN}`
+    return changed(isUrl ? text : `/${text}`, token)
+  }
+  const variable = /variable (ETCD_\w+)/.exec(message)?.[1]
+  const flag = /flag (--[a-z-]+)/.exec(message)?.[1]
+  if (code.endsWith('_FLAG_AND_VARIABLE') && flag !== undefined && variable !== undefined) {
+    return changed(` ${flag}=`, ` --log-package-levels=`)
+  }
+  const [, empty] = /Nobody sets (COREOS_\w+)/.exec(message) ?? []
+  const [, full] = /Use one of (COREOS_\w+)/.exec(remedy) ?? []
+  if (empty !== undefined && full !== undefined) return changed(`{${empty}}`, `{${full}}`)
+  const [, line, option] = /^Write `((\S+): [^`]+)`\.$/.exec(remedy) ?? []
+  const wrong = [...message.matchAll(/"([^"]+)"/g)].at(-1)?.[1]
+  if (line !== undefined && wrong !== undefined)
+    return changed(`${option}: ${wrong}\n`, `${line}\n`)
+  if (code.endsWith('_UNIT_REFUSED') && remedy.includes('empty "ExecStart="')) {
+    return changed('ExecStart=/', 'ExecStart=\nExecStart=/')
+  }
+  if (code.endsWith('_OTHER_ETCD') || code.endsWith('_BOTH_ETCDS')) {
+    const [, idle] = /^Leave (etcd2?)\.service out/.exec(remedy) ?? []
+    // Any unit that does nothing for etcd will do.
+    if (idle !== undefined) return changed(`name: ${idle}.service\n`, 'name: docker.service\n')
+    const [, written, started] =
+      /^Write `- name: (etcd2?)\.service` in place of (etcd2?)\./.exec(remedy) ?? []
+    const [right, settings] = edition === '0.4' ? OLD_SETTINGS : NEW_SETTINGS
+    return written === right
+      ? changed(`name: ${started}.service\n`, `name: ${right}.service\n`)
+      : changed(`${written}:\n`, settings)
+  }
+  const [, twice] = /"?(ETCD_\w+=[^"\s]+)"? /.exec(message) ?? []
+  if (code.endsWith('_SET_TWICE') && twice !== undefined) return changed(twice, 'ETCDCTL_API=2')
+  if (code.endsWith('_QUOTE_IN_OPTION') && message.includes('value of "name"')) {
+    return [{ kind: 'anew', changes: [{ kind: 'flags', machine, from: 0, flags: { name: null } }] }]
+  }
+  const [, name] = /"([^"]+)"/.exec(message) ?? []
+  if (code.endsWith('_UNIT_SUFFIX')) return changed(`name: ${name}\n`, `name: ${name}.service\n`)
+  if (code.endsWith('_INVALID_VALUE')) return changed(`command: ${name}\n`, 'command: start\n')
+  if (code.endsWith('_NO_SETTINGS')) {
+    const [, settings] = edition === '0.4' ? OLD_SETTINGS : NEW_SETTINGS
+    const token = `  discovery: https://discovery.etcd.io/${FRESH_TOKEN}\n`
+    return changed(
+      'coreos:\n',
+      `coreos:\n  ${`${settings}${token}`.replaceAll('\n', '\n  ').trimEnd()}\n`,
+    )
+  }
+  if (code.endsWith('_MASKED_AND_STARTED')) return changed('mask: true', 'mask: false')
+  if (code.endsWith('_NO_DISCOVERY')) {
+    const url = `https://discovery.etcd.io/${FRESH_TOKEN}`
+    const change = { kind: 'user-data', machine: '*', find: 'etcd:\n' } as const
+    return [{ kind: 'anew', changes: [{ ...change, put: `etcd:\n  discovery: ${url}\n` }] }]
+  }
+  if (code === 'BUTANE_NEVER_STARTED') {
+    return changed('name: etcd-member.service\n', 'name: etcd-member.service\nenabled: true\n')
+  }
+  if (code === 'CLOUD_CONFIG_NEVER_STARTED') {
+    if (message.endsWith('is masked.')) return changed('mask: true', 'command: start')
+    if (message.includes('only enabled')) return changed('enable: true', 'command: start')
+    const [, name = 'etcd.service'] = /starts (\S+\.service)/.exec(message) ?? []
+    const unit = `\n  - name: ${name}\n    command: start\n`
+    const hasUnits = /^ {1,3}units:\n/m.test(documents.get(machine) ?? '')
+    return hasUnits
+      ? changed('units:\n', `units:${unit}`)
+      : changed('coreos:\n', `coreos:\n  units:${unit}`)
+  }
+  return []
+}
+
+interface KnownWords {
+  readonly name: string
+  readonly words: RegExp
+  readonly sentence: (machine: string, match: readonly string[]) => string
+  readonly remedy: (match: readonly string[]) => string
+  readonly change?: (match: readonly string[]) => readonly [find: string, put: string]
+}
+
+/** Lets the service run that writes the machine's addresses, and waits for it. */
+export const METADATA = 'Requires=coreos-metadata.service\nAfter=coreos-metadata.service\n'
+
+/** What systemd says of units that do not start. Source: systemd 252 (run). */
+const KNOWN: readonly KnownWords[] = [
+  {
+    name: 'required-unit-failed',
+    words: /Failed to apply cloud-config: Unit (\S+) not found/,
+    sentence: (machine, [, unit]) =>
+      `A unit of ${machine} requires ${unit}, and there is no such unit: systemd refuses to start it.`,
+    remedy: ([, unit]) => `Write ${unit} into the user-data, too, or Wants= in place of Requires=.`,
+    change: ([, unit]) => [`Requires=${unit}`, `Wants=${unit}`],
+  },
+  {
+    name: 'config-not-applied',
+    words: /Failed to apply cloud-config: (.*)/,
+    sentence: (machine, [, why = '']) =>
+      `coreos-cloudinit on ${machine} gave up before it had started any unit: ${why.replace(/\.$/, '')}.`,
+    remedy: ([, why = '']) =>
+      why.includes('RebootStrategy')
+        ? 'Write "reboot-strategy: etcd-lock", or reboot, or off, in small letters, and boot it again.'
+        : 'Correct that value and boot it again: one mistake there keeps everything behind it from being done.',
+    change([, why = '']) {
+      const value = /"([^"]*)"/.exec(why)?.[1] ?? ''
+      return why.includes('permissions')
+        ? [`permissions: ${value}\n`, 'permissions: "0644"\n']
+        : [`reboot-strategy: ${value}\n`, 'reboot-strategy: etcd-lock\n']
+    },
+  },
+  {
+    name: 'command-before-failed',
+    words: /^\S*etcd\S*: Control process exited/,
+    sentence: (machine) =>
+      `A command that the unit of ${machine} runs before etcd (ExecStartPre=) fails: so etcd is not started.`,
+    remedy: () =>
+      'Run that command by hand to see why; where its failure does not matter, write "-" before its path (ExecStartPre=-/usr/bin/...).',
+    change: () => ['ExecStartPre=/', 'ExecStartPre=-/'],
+  },
+  {
+    name: 'missing-file',
+    words: /Failed to load environment files/,
+    sentence: (machine) =>
+      `The unit of ${machine} reads an EnvironmentFile= that nobody has written.`,
+    remedy: () =>
+      'Write "Requires=coreos-metadata.service" and "After=coreos-metadata.service" below [Unit]: that service writes /run/metadata/flatcar, and runs only when something requires it.',
+    change: () => ['[Service]\n', `[Unit]\n${METADATA}[Service]\n`],
+  },
+  {
+    name: 'required-unit-failed',
+    words: /^(\S*etcd\S*): Job \S+ failed with result 'dependency'/,
+    sentence: (machine, [, unit, , other = 'another unit']) =>
+      `${unit} of ${machine} requires ${other}, which has failed: so systemd does not start it.`,
+    remedy: ([, unit, , other = 'the other one']) =>
+      `Mend ${other} ("journalctl -u ${other}" says why it failed), or write Wants= in place of Requires= into ${unit}.`,
+    change: ([, , , other = '']) => [`Requires=${other}`, `Wants=${other}`],
+  },
+  {
+    name: 'missing-program',
+    words: /status=203/,
+    sentence: (machine) =>
+      `The unit of ${machine} starts a program that is not there: systemd cannot execute it (status 203).`,
+    remedy: () => 'Correct the path behind ExecStart=, or write the program to the disk before.',
+  },
+  {
+    name: 'unknown-specifier',
+    words: /Failed to resolve (?:unit )?specifiers in '?([^',]+)/,
+    sentence: (machine, [, text]) =>
+      `systemd on ${machine} leaves a line out, as it knows no specifier in "${text}".`,
+    remedy: () =>
+      'Write "%%" where a percent sign is meant; "man systemd.unit" lists the specifiers.',
+  },
+]
+
+/** What systemd itself says when a unit cannot be started. */
+export const failedUnit: Suspect = ({ unitTroubles, standIns }, symptoms) =>
+  symptoms.flatMap((symptom): readonly Finding[] => {
+    if (symptom.kind !== 'not-started') return []
+    const { machine, at, seq } = symptom
+    const facts = { machine, at, seq, explains: [symptom], isProven: true }
+    const texts = (unitTroubles.get(machine) ?? []).map(({ text }) => text)
+    for (const known of KNOWN) {
+      const match = texts.map((text) => known.words.exec(text)).find((one) => one !== null)
+      if (match == null) continue
+      const other = texts
+        .map((text) => /^(\S+): Failed with result/.exec(text)?.[1])
+        .find((unit) => unit !== undefined && unit !== match[1])
+      const found = [match[0], match[1] ?? '', '', ...(other === undefined ? [] : [other])]
+      const [find, put] = known.change?.(found) ?? []
+      const cures: readonly Cure[] =
+        find === undefined || put === undefined
+          ? []
+          : [{ kind: 'anew', changes: [{ kind: 'user-data', machine, find, put }] }]
+      const { name } = known
+      return [
+        {
+          ...facts,
+          name,
+          sentence: known.sentence(machine, found),
+          remedy: known.remedy(found),
+          cures,
+        },
+      ]
+    }
+    const standIn = standIns.get(machine)
+    if (standIn === undefined) return []
+    return [
+      {
+        ...facts,
+        name: 'not-simulated',
+        sentence: `${standIn.unit} of ${machine} starts ${standIn.program}, a program that etcdsim does not play: a real machine may well run it.`,
+        remedy: 'Start etcd from the unit as the examples do, or leave the unit out.',
+        cures: [],
+      },
+    ]
+  })

@@ -1,0 +1,51 @@
+import type { Diagnoser, KnownProblem } from '../../discovery/diagnosis.ts'
+import { oncePerMachine } from '../../discovery/once-per-machine.ts'
+import { type RefusedAttempt, refusedAttempts } from '../../facts/discovery-04.ts'
+import { isOfGoneCluster, type SizedRefusal, sizedRefusals } from '../../facts/discovery-v2.ts'
+
+/**
+ * A machine was given the token of a cluster that is gone.
+ *
+ * etcd cannot tell this from a partition, so it only refuses. We can: no address that it read back
+ * belongs to a living member, and the founder does not live either.
+ */
+export const staleToken: Diagnoser = {
+  name: 'stale-token',
+  find: (events) =>
+    oncePerMachine([
+      ...refusedAttempts(events).filter(isStale).map(diagnose),
+      ...sizedRefusals(events).filter(isOfGoneCluster).map(diagnoseSized),
+    ]),
+}
+
+function isStale(attempt: RefusedAttempt): boolean {
+  const { reason, listed, founder } = attempt
+  if (reason !== 'no-peer-answers' || listed.length === 0) return false
+  if (founder?.isAlive === true || listed.some((peer) => peer.isAlive)) return false
+  // Addresses of refused machines only are what a dead cluster leaves behind.
+  return listed.some((peer) => peer.wasMember || peer.owner === null)
+}
+
+const REMEDY =
+  'Ask for a new token ("curl https://discovery.etcd.io/new") and give it to every machine of the new cluster.'
+
+function diagnose({ machine, token, listed, evidence }: RefusedAttempt): KnownProblem {
+  const addresses = listed.map((peer) => peer.address).join(', ')
+  return {
+    name: 'stale-token',
+    machine,
+    sentence: `${machine} was given the stale token ${token}: the cluster it belongs to is gone, and none of the addresses listed there (${addresses}) is a living member's.`,
+    remedy: REMEDY,
+    evidence,
+  }
+}
+
+function diagnoseSized({ machine, token, evidence }: SizedRefusal): KnownProblem {
+  return {
+    name: 'stale-token',
+    machine,
+    sentence: `${machine} was given the stale token ${token}: it has made its cluster, and none of those members runs any more.`,
+    remedy: REMEDY,
+    evidence,
+  }
+}

@@ -1,0 +1,67 @@
+import { seconds } from '../../../../base/time.ts'
+import type { MemberChange } from '../../../../etcd/client/member-change.ts'
+import type { Situation, Start } from '../../facts/facts.ts'
+import { hostOf, mainLineage, membersOf, ownerOf } from '../../facts/members.ts'
+import type { Finding, Suspect } from '../../finding.ts'
+import { clusterText, inTurn, memberMove, startAgain } from '../../fixes/fix.ts'
+import { isListed } from '../../fixes/sequential-join.ts'
+import { endings, on } from '../../symptom.ts'
+
+/** The list has a newcomer at an address that no machine has. */
+function misplaced(
+  situation: Situation,
+  start: Start,
+  url: string,
+  list: string,
+): Pick<Finding, 'sentence' | 'remedy' | 'cures'> {
+  const { machine, config } = start
+  const { peerUrls } = config
+  const update: MemberChange = { kind: 'update', member: machine, hosts: [hostOf(url)], peerUrls }
+  const others = list.split(',').filter((pair) => !pair.endsWith(`=${url}`))
+  const again = startAgain(start, { 'initial-cluster': others.join(',') })
+  return {
+    sentence: `${machine} gives out ${peerUrls.join(', ')}, and the list has ${url} for a new member: no machine has that address.`,
+    remedy: `"member update" that place on the list to ${peerUrls.join(', ')}, then start ${machine}.`,
+    cures: [inTurn([[memberMove(situation, mainLineage(situation), update)], [again]])],
+  }
+}
+
+/** A newcomer that is on no list; 0.4 needs none. */
+export const notAdded: Suspect = (situation, symptoms) => {
+  const lineage = mainLineage(situation)
+  const comers = endings(symptoms).filter(
+    ({ start }) => start.config.begins === 'existing' && !isListed(situation, lineage, start),
+  )
+  if (situation.edition === '0.4') return []
+  return comers.flatMap(({ machine, start }, place): readonly Finding[] => {
+    const { config, at, seq } = start
+    const { peerUrls } = config
+    const before = comers.slice(0, place).map((one) => one.start)
+    const list = clusterText(situation, lineage, ...before, start)
+    const add: MemberChange = { kind: 'add', member: machine, peerUrls }
+    // It was added, but with an address at which there is nobody.
+    const stray = membersOf(situation, lineage).find(
+      ({ url, id }) =>
+        ownerOf(situation, url) === undefined && !situation.starts.some((one) => one.id === id),
+    )
+    const facts = { name: 'not-added', machine, at, seq, explains: on(symptoms, machine) }
+    if (stray !== undefined) return [{ ...facts, ...misplaced(situation, start, stray.url, list) }]
+    return [
+      {
+        ...facts,
+        sentence: `${machine} was started to join a cluster that has not been told of it.`,
+        remedy: `First "member add" ${machine} with ${peerUrls.join(',')}, then start it.`,
+        cures: [
+          {
+            kind: 'now',
+            // A leader takes the next one when the last one has been there for five seconds.
+            moves: inTurn([
+              [memberMove(situation, lineage, add)],
+              [startAgain(start, { 'initial-cluster': list })],
+            ]).moves.map((move) => ({ ...move, afterUs: move.afterUs + place * seconds(10) })),
+          },
+        ],
+      },
+    ]
+  })
+}

@@ -1,0 +1,189 @@
+import { sayNames } from '../../../../base/text/name-list.ts'
+import { seconds } from '../../../../base/time.ts'
+import type { Intervention } from '../../../../world/runtime/action.ts'
+import type { Situation, Start } from '../../facts/facts.ts'
+import { hasFormed, hostOf, membersOf, runningOn } from '../../facts/members.ts'
+import { type Missing, type Quorum, quorumOf } from '../../facts/quorum.ts'
+import { isFound } from '../../facts/reachability.ts'
+import type { Finding, Suspect } from '../../finding.ts'
+import { inTurn, joinAfresh, startAgain, withToken } from '../../fixes/fix.ts'
+import { beginWithOne } from '../../fixes/sequential-join.ts'
+import { startNewcomer } from '../../fixes/start-added-member.ts'
+import { bringBack, isIdle, sayMissing } from './missing-members.ts'
+
+/** Fewer members are there than have to agree. */
+export const quorumLost: Suspect = (situation, symptoms) =>
+  symptoms.flatMap((symptom): readonly Finding[] => {
+    if (symptom.kind !== 'no-quorum') return []
+    const { lineage, at, seq } = symptom
+    const quorum = quorumOf(situation, lineage)
+    const gone = quorum.missing.map(({ machine = '' }) => machine)
+    return [
+      {
+        name: 'quorum-lost',
+        machine: gone.find((name) => name !== '') ?? symptom.machine,
+        at,
+        seq,
+        sentence: `${sayPresent(quorum)}: ${sayMissing(situation, quorum)}.`,
+        ...remedyOf(situation, lineage, quorum),
+        explains: symptoms.filter(
+          (one) =>
+            one === symptom ||
+            (one.kind === 'waits' && one.start.lineage === lineage) ||
+            (one.kind !== 'no-quorum' && gone.includes(one.machine) && one.at >= at),
+        ),
+      },
+    ]
+  })
+
+function sayPresent({ needed, members, present }: Quorum): string {
+  const here = sayNames(present.map(({ machine }) => machine))
+  const who =
+    present.length === 0 ? 'nobody is' : `only ${here} ${present.length === 1 ? 'is' : 'are'}`
+  return `${needed} of ${members.length} members have to agree, and ${who} there`
+}
+
+type Remedy = Pick<Finding, 'remedy' | 'cures'>
+
+function remedyOf(
+  situation: Situation,
+  lineage: string,
+  { present, missing, needed }: Quorum,
+): Remedy {
+  const [survivor] = present
+  const lost = missing.filter(({ why }) => why === 'disk-lost')
+  // Who still has a disk brings the majority back without anything being given up.
+  const isBeyondReturn = present.length + missing.length - lost.length < needed
+  const [first] = lost
+  if (first !== undefined && isBeyondReturn && survivor !== undefined) {
+    return situation.edition === '0.4'
+      ? lostForGood(situation, survivor, first)
+      : beginWithOne(situation, survivor, [...present.slice(1), ...lastOf(situation, lost)])
+  }
+  const back = missing.filter(({ why }) => /^(?:off|stopped|paused|cut-off)$/.test(why))
+  const isEnough = present.length + back.length >= needed
+  if (back.length > 0 && isEnough) return returning(situation, back)
+  const moved = missing.filter(({ why }) => why === 'moved')
+  if (moved.length > 0 && survivor !== undefined) {
+    const { remedy, cures } = beginWithOne(situation, survivor, lastOf(situation, moved))
+    if (!hasFormed(situation, lineage)) return { remedy, cures }
+    const old = 'Give the machines back the addresses that the list has. Where that cannot be:'
+    return { remedy: `${old} ${remedy.replace(/^S/, 's')}`, cures }
+  }
+  const unbegun = missing.filter(({ why }) => why === 'not-begun')
+  if (unbegun.length > 0 && survivor !== undefined) return startFounders(survivor, unbegun)
+  const absent = missing.filter(({ why }) => why === 'never-started')
+  if (absent.length > 0 && survivor !== undefined && situation.edition === '3.4') {
+    return awaited(situation, lineage, [survivor, ...present.slice(1)], absent)
+  }
+  if (back.length === 0) {
+    const remedy = 'Begin again with a new cluster, and write the keys back from a backup.'
+    return { remedy, cures: [] }
+  }
+  return returning(situation, back)
+}
+
+function returning(situation: Situation, back: readonly Missing[]): Remedy {
+  const names = sayNames(back.map(({ machine = '' }) => machine))
+  const moves = back.flatMap((one) => bringBack(situation, one))
+  const areIdle = back.every(({ machine, why }) => {
+    return (why === 'off' || why === 'stopped') && isIdle(situation, machine)
+  })
+  const how = areIdle ? `Start the etcd of ${names} again` : `Bring ${names} back`
+  return {
+    remedy: `${how}: whoever has its disk still takes its old place by itself.`,
+    cures: [inTurn([[{ kind: 'heal' }, ...moves]])],
+  }
+}
+
+/** The last etcds of those who are missing, as far as their machines run. */
+const lastOf = ({ starts, down }: Situation, missing: readonly Missing[]): readonly Start[] =>
+  missing.flatMap(({ machine = '' }) => {
+    const last = starts.findLast((start) => start.machine === machine)
+    return last === undefined || down.has(machine) ? [] : [last]
+  })
+
+/** Somebody was added and has not come, or not as a member of this cluster. */
+function awaited(
+  situation: Situation,
+  lineage: string,
+  [survivor, ...others]: readonly [Start, ...(readonly Start[])],
+  absent: readonly Missing[],
+): Remedy {
+  const own = membersOf(situation, lineage).find(({ id }) => id === survivor.id)
+  if (own !== undefined && !isFound(situation, own, survivor)) {
+    const { remedy, cures } = beginWithOne(situation, survivor, lastOf(situation, absent))
+    const why = `Nobody else can call ${survivor.machine} at ${own.url}: give it an address that leads to it before another one is added.`
+    return { remedy: `${why} Now ${remedy.replace(/^S/, 's')}`, cures }
+  }
+  const stranger = absent
+    .map((one) => runningOn(situation, one.machine ?? ''))
+    .find((start) => start !== undefined && start.lineage !== lineage)
+  if (stranger !== undefined) {
+    const { machine, config } = stranger
+    return {
+      remedy: `Stop ${machine}, empty its data directory (${config.dataDir}), and start it with --initial-cluster-state=existing and the list that "member add" printed.`,
+      cures: [joinAfresh(situation, lineage, stranger, 'anew')],
+    }
+  }
+  const [{ listed, machine } = {}] = absent.filter((one) => one.machine !== undefined)
+  return listed !== undefined && machine !== undefined
+    ? startNewcomer(situation, lineage, survivor, { url: listed.url, machine })
+    : beginWithOne(situation, survivor, others)
+}
+
+/** Those who founded a cluster together wait for a majority of them. */
+function startFounders(founder: Start, unbegun: readonly Missing[]): Remedy {
+  const { cluster } = founder.config
+  const names = sayNames(unbegun.map(({ machine, listed }) => machine ?? hostOf(listed.url)))
+  const steps = unbegun.flatMap(({ machine, listed: { url } }): readonly Intervention[] => {
+    const name = cluster
+      .split(',')
+      .find((pair) => pair.endsWith(`=${url}`))
+      ?.split('=')[0]
+    const clients = `http://${hostOf(url)}:2379`
+    const flags = {
+      ...(name === undefined ? {} : { name, 'data-dir': `${name}.etcd` }),
+      'initial-cluster': cluster,
+      'listen-peer-urls': url,
+      'initial-advertise-peer-urls': url,
+      'listen-client-urls': clients,
+      'advertise-client-urls': clients,
+    }
+    const step = startAgain(founder, flags)
+    return step.kind === 'start' && machine !== undefined ? [{ ...step, machine }] : []
+  })
+  return {
+    remedy: `Start the etcd of ${names}, too, with the same --initial-cluster as that of ${founder.machine}.`,
+    cures: [inTurn([steps])],
+  }
+}
+
+/** 0.4 has no way back: what is not on the list when the disk goes is there for ever. */
+const lostForGood = (
+  situation: Situation,
+  survivor: Start,
+  { listed: { id } }: Missing,
+): Remedy => ({
+  remedy: `Take a machine off the list before its disk goes. Now copy the keys from ${survivor.machine}, and begin again with a new token and at least three machines.`,
+  cures: [
+    { ...inTurn([[takingOff(survivor, id)]]), kind: 'earlier' },
+    {
+      kind: 'anew',
+      changes: withToken(situation, [...new Set(situation.starts.map((one) => one.machine))]),
+    },
+  ],
+})
+
+/** 0.4: the peer port of a member takes another one off the list. */
+const takingOff = ({ machine, config }: Start, id: string): Intervention => ({
+  kind: 'request',
+  id: `cure:remove-${id}`,
+  via: machine,
+  method: 'DELETE',
+  url: `${config.peerUrls[0]}/v2/admin/machines/${id}`,
+  headers: [],
+  body: '',
+  redirects: 1,
+  timeoutUs: seconds(5),
+})

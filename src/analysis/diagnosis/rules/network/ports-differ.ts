@@ -1,0 +1,45 @@
+import type { Situation, Start } from '../../facts/facts.ts'
+import { hostOf, isLoopback, membersOf, ownerOf, portOf } from '../../facts/members.ts'
+import type { Finding, Suspect } from '../../finding.ts'
+import { inTurn, startAgain, stopEtcd } from '../../fixes/fix.ts'
+
+/** The peer URL that a member gives out with a port at which it does not listen; undefined when it does. */
+function unheardUrl(situation: Situation, start: Start): string | undefined {
+  const { machine, lineage, id, config } = start
+  // After the first start the list counts, and not what is given out.
+  const listed = membersOf(situation, lineage).find((one) => one.id === id)
+  const url = listed?.url ?? config.peerUrls[0] ?? ''
+  const isOwn = ownerOf(situation, url) === machine && !isLoopback(url)
+  const isHeard = config.peerListen.some((place) => portOf(place) === portOf(url))
+  return isOwn && !isHeard && config.peerUrls.includes(url) ? url : undefined
+}
+
+/** Members listen for the others on one port, and give out another one. */
+export const portsDiffer: Suspect = (situation, symptoms) => {
+  const all = situation.starts.flatMap((start) => {
+    const url = start.end === null ? unheardUrl(situation, start) : undefined
+    return url === undefined ? [] : [{ start, url }]
+  })
+  return all.map(({ start, url }): Finding => {
+    const { machine, lineage, config, at, seq } = start
+    const [place = ''] = config.peerListen
+    const listen = `http://${hostOf(place)}:${portOf(url)}`
+    // One of two members always finds the other; two that nobody finds do not.
+    const isShared = all.filter((one) => one.start.lineage === lineage).length > 1
+    return {
+      name: 'ports-differ',
+      machine,
+      at,
+      seq,
+      sentence: `The etcd of ${machine} listens for the others on port ${portOf(place)}, and gives out port ${portOf(url)} (${url}): nobody can call it.`,
+      remedy: `Make the two equal: --listen-peer-urls=${listen}, as --initial-advertise-peer-urls says.`,
+      explains: symptoms.filter(
+        (one) =>
+          (one.machine === machine && /^(?:unheard|waits)$/.test(one.kind)) ||
+          (one.kind === 'no-quorum' && one.lineage === lineage && isShared),
+      ),
+      isProven: true,
+      cures: [inTurn([[stopEtcd(start)], [startAgain(start, { 'listen-peer-urls': listen })]])],
+    }
+  })
+}
