@@ -2,10 +2,10 @@ import { saySpan } from '../../base/text/format-time.ts'
 import { sayNames } from '../../base/text/name-list.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Recorded } from '../../world/trace/event.ts'
-import { type Episode, explainCourse } from './engine.ts'
-import type { Setting } from './facts/facts.ts'
+import { findIncidents, type Incident } from './engine.ts'
+import type { DiagnosisContext } from './facts/facts.ts'
 import { commandOf } from './facts/rejected-requests.ts'
-import { type Symptom, sayAt } from './symptom.ts'
+import { formatTime, type Symptom } from './symptom.ts'
 
 /** A trouble with its one cause, said by someone who sees everything. */
 export interface Diagnosis {
@@ -28,12 +28,14 @@ export interface Diagnosis {
 }
 
 /** What went wrong in a run, by time; empty when nothing did. */
-export const diagnose = (events: readonly Recorded[], setting: Setting): readonly Diagnosis[] =>
-  explainCourse(events, setting).map(diagnosisOf)
+export const diagnose = (
+  events: readonly Recorded[],
+  context: DiagnosisContext,
+): readonly Diagnosis[] => findIncidents(events, context).map(toDiagnosis)
 
 /** A cause with what follows from it, in words. */
-export function diagnosisOf(episode: Omit<Episode, 'first' | 'rivals'>): Diagnosis {
-  const { cause, follows, until, isHarmless = false } = episode
+export function toDiagnosis(incident: Omit<Incident, 'first' | 'alternatives'>): Diagnosis {
+  const { cause, follows, until, isHarmless = false } = incident
   const { name, machine, machines, sentence, remedy, seq, evidence = [] } = cause
   const seqs = [seq, ...evidence, ...follows.map((one) => one.seq)].filter((one) => one > 0)
   return {
@@ -41,29 +43,29 @@ export function diagnosisOf(episode: Omit<Episode, 'first' | 'rivals'>): Diagnos
     machine,
     machines,
     sentence:
-      until === null || isHarmless ? sentence : `${sentence} By ${sayAt(until)} it was over.`,
+      until === null || isHarmless ? sentence : `${sentence} By ${formatTime(until)} it was over.`,
     remedy,
-    follows: sayFollows(follows, cause.at),
+    follows: formatEffects(follows, cause.at),
     until,
     evidence: [...new Set(seqs)].sort((a, b) => a - b),
   }
 }
 
 /** Symptoms in words; the same of several machines at once is said once. @param since Time of their cause. */
-export function sayFollows(follows: readonly Symptom[], since: SimTime): readonly string[] {
+export function formatEffects(follows: readonly Symptom[], since: SimTime): readonly string[] {
   const groups = new Map<string, Symptom[]>()
   for (const one of follows.map((symptom) => sinceCause(symptom, since))) {
     // Machines that fail alike are told with the time of the first.
     const isShared = /^(?:ended|not-started|waits|apart|unheard|no-quorum|forgotten)$/.test(
       one.kind,
     )
-    const key = isShared ? one.kind : `${one.kind} ${saySymptom(one, [one.machine])}`
+    const key = isShared ? one.kind : `${one.kind} ${formatSymptom(one, [one.machine])}`
     groups.set(key, [...(groups.get(key) ?? []), one])
   }
   return [...groups.values()].flatMap((all) => {
     const [first, ...others] = all.sort((a, b) => a.at - b.at)
     const machines = [...new Set(all.map(({ machine }) => machine))]
-    return first === undefined ? [] : [saySymptom(first, machines, others.at(-1)?.at)]
+    return first === undefined ? [] : [formatSymptom(first, machines, others.at(-1)?.at)]
   })
 }
 
@@ -78,19 +80,19 @@ function sinceCause(symptom: Symptom, since: SimTime): Symptom {
  *
  * @param last When it began on the last of them.
  */
-function saySymptom(
+function formatSymptom(
   symptom: Symptom,
   machines: readonly string[],
   last: SimTime = symptom.at,
 ): string {
-  const since = sayAt(symptom.at)
+  const since = formatTime(symptom.at)
   const names = sayNames(machines)
   const [has, its] = machines.length > 1 ? ['have', 'their'] : ['has', 'its']
   switch (symptom.kind) {
     case 'ended':
-      return sayAt(last) === since
+      return formatTime(last) === since
         ? `the etcd of ${names} ended at ${since}`
-        : `the etcd of ${names} ended between ${since} and ${sayAt(last)}`
+        : `the etcd of ${names} ended between ${since} and ${formatTime(last)}`
     case 'not-started':
       return `no etcd runs on ${names}`
     case 'no-quorum':
@@ -113,13 +115,13 @@ function saySymptom(
     case 'refused':
       return `"${symptom.asked.id}" ${(symptom.asked.status ?? 0) >= 500 ? 'was refused' : `got ${symptom.asked.status ?? 'no connection'}`} at ${since}`
     case 'rejected':
-      return `"${commandOf(symptom.complaint)}" ${symptom.complaint.output === '' ? 'printed nothing' : 'was refused'} at ${since}`
+      return `"${commandOf(symptom.command)}" ${symptom.command.output === '' ? 'printed nothing' : 'was refused'} at ${since}`
     case 'forgotten':
       return `${names} ${has} forgotten what had been written`
     case 'unanswered':
       return `"${symptom.id}" came to nothing at ${since}`
     case 'short-lived':
-      return `${symptom.key.key} was to live for ${symptom.key.ttlSeconds} s and was gone after ${sayAt(symptom.key.livedUs)}`
+      return `${symptom.key.key} was to live for ${symptom.key.ttlSeconds} s and was gone after ${formatTime(symptom.key.livedUs)}`
     case 'violated':
       return `${symptom.invariant} is broken`
   }

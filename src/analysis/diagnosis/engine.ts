@@ -1,9 +1,9 @@
 import { seconds } from '../../base/time.ts'
 import type { Intervention } from '../../world/runtime/action.ts'
 import type { Recorded } from '../../world/trace/event.ts'
-import { createSeen, type Seen } from './facts/builder.ts'
-import { isUse, observe, situationAfter } from './facts/collect.ts'
-import type { Setting, Situation, Start } from './facts/facts.ts'
+import { createFactsBuilder, type FactsBuilder } from './facts/builder.ts'
+import { isUse, observe, toRunFacts } from './facts/collect.ts'
+import type { DiagnosisContext, RunFacts, Start } from './facts/facts.ts'
 import { quorumOf } from './facts/quorum.ts'
 import { type Cause, chooseCauses, type Explained, groupFindings } from './finding.ts'
 import { known, unexplained } from './known.ts'
@@ -12,7 +12,7 @@ import { flawedDocument } from './rules/config/user-data.ts'
 import { type Symptom, symptomsOf } from './symptom.ts'
 
 /** A cause that hurt for a while; `until` is null when it still does. */
-export interface Episode extends Explained {
+export interface Incident extends Explained {
   readonly until: number | null
   /** Whether the fault itself is still there at the end, though nobody suffers from it any more. */
   readonly isHarmless?: boolean
@@ -24,25 +24,25 @@ export interface Episode extends Explained {
  * What hurts in a situation, each thing under its one cause, and what was meant otherwise; nothing when all is
  * well.
  */
-export function explain(situation: Situation): readonly Explained[] {
-  const symptoms = symptomsOf(situation)
+export function explain(facts: RunFacts): readonly Explained[] {
+  const symptoms = symptomsOf(facts)
   // Only what is known of documents and tokens has a word where nobody is hurt.
   const suspects = symptoms.length === 0 ? [known, flawedDocument] : SUSPECTS
-  const causes = groupFindings(suspects.flatMap((suspect) => suspect(situation, symptoms))).map(
-    (cause) => withQuorum(situation, symptoms, cause),
+  const causes = groupFindings(suspects.flatMap((suspect) => suspect(facts, symptoms))).map(
+    (cause) => withQuorum(facts, symptoms, cause),
   )
   const chosen = chooseCauses(causes, symptoms)
-  const told = new Set(chosen.flatMap(({ follows }) => follows))
-  const rest = symptoms.filter((one) => !told.has(one))
-  const guessless = chooseCauses(groupFindings(unexplained(situation, rest)), rest)
-  const sick = new Set([...chosen, ...guessless].flatMap(({ cause }) => cause.machines))
+  const reported = new Set(chosen.flatMap(({ follows }) => follows))
+  const rest = symptoms.filter((one) => !reported.has(one))
+  const unknownCauses = chooseCauses(groupFindings(unexplained(facts, rest)), rest)
+  const unhealthy = new Set([...chosen, ...unknownCauses].flatMap(({ cause }) => cause.machines))
   const notes = causes.filter(
     ({ isNote = false, machines, explains }) =>
-      isNote && explains.length === 0 && !machines.some((machine) => sick.has(machine)),
+      isNote && explains.length === 0 && !machines.some((machine) => unhealthy.has(machine)),
   )
   return [
-    ...[...chosen, ...guessless].sort((a, b) => rankOf(a) - rankOf(b)),
-    ...notes.map((cause) => ({ cause, follows: [], rivals: [] })),
+    ...[...chosen, ...unknownCauses].sort((a, b) => rankOf(a) - rankOf(b)),
+    ...notes.map((cause) => ({ cause, follows: [], alternatives: [] })),
   ]
 }
 
@@ -51,7 +51,7 @@ const rankOf = ({ follows }: Pick<Explained, 'follows'>): number =>
   Number(follows.every(({ kind }) => /^(?:refused|rejected|unanswered)$/.test(kind)))
 
 /** Who names why members did not start names why their cluster has no majority, if they would be one. */
-function withQuorum(situation: Situation, symptoms: readonly Symptom[], cause: Cause): Cause {
+function withQuorum(facts: RunFacts, symptoms: readonly Symptom[], cause: Cause): Cause {
   const { isProven = false, explains } = cause
   const kept = new Set(
     explains.filter(({ kind }) => /^(?:ended|not-started)$/.test(kind)).map((one) => one.machine),
@@ -59,9 +59,9 @@ function withQuorum(situation: Situation, symptoms: readonly Symptom[], cause: C
   if (!isProven || kept.size === 0) return cause
   const missed = symptoms.filter((symptom) => {
     if (explains.includes(symptom)) return false
-    if (symptom.kind === 'waits') return isWaitedFor(situation, symptom.start, kept)
+    if (symptom.kind === 'waits') return isWaitedFor(facts, symptom.start, kept)
     if (symptom.kind !== 'no-quorum') return false
-    const { present, missing, needed } = quorumOf(situation, symptom.lineage)
+    const { present, missing, needed } = quorumOf(facts, symptom.lineage)
     const back = missing.filter(({ machine = '' }) => kept.has(machine))
     return present.length + back.length >= needed
   })
@@ -70,7 +70,7 @@ function withQuorum(situation: Situation, symptoms: readonly Symptom[], cause: C
 
 /** Whether one of these machines was to register under the token of somebody who waits for more. */
 function isWaitedFor(
-  { documents }: Situation,
+  { documents }: RunFacts,
   { config, serving }: Start,
   kept: ReadonlySet<string>,
 ): boolean {
@@ -85,57 +85,60 @@ export const keyOf = ({ name, machine }: Cause): string => `${name} ${machine}`
  * What hurt in the course of a run. It is looked at just before each thing that was done to it, before a fault ends, and at its end:
  * what a later step mended is told as over.
  */
-export function explainCourse(events: readonly Recorded[], setting: Setting): readonly Episode[] {
-  const seen = createSeen(setting.edition)
-  const found = new Map<string, Episode>()
+export function findIncidents(
+  events: readonly Recorded[],
+  context: DiagnosisContext,
+): readonly Incident[] {
+  const builder = createFactsBuilder(context.edition)
+  const found = new Map<string, Incident>()
   const explained = new Set<number>()
   let last = -seconds(1)
   for (const [place, recorded] of events.entries()) {
     const { t: now, event } = recorded
-    const isMending =
+    const isFixing =
       event.kind === 'fault.ended' ||
-      (event.kind === 'intervention.applied' && mayMend(event.does, seen))
-    if (isMending && now > last) {
+      (event.kind === 'intervention.applied' && mayFix(event.does, builder))
+    if (isFixing && now > last) {
       last = now
-      const situation = situationAfter(seen, { ...setting, now, violated: [] }, events)
-      const symptoms = symptomsOf(situation)
+      const facts = toRunFacts(builder, { ...context, now, violated: [] }, events)
+      const symptoms = symptomsOf(facts)
       // The events so far are copied only where something is to be explained.
       const past =
-        symptoms.length === 0 ? [] : explain({ ...situation, events: events.slice(0, place) })
+        symptoms.length === 0 ? [] : explain({ ...facts, events: events.slice(0, place) })
       note(
         found,
         explained,
-        past.filter((one) => isNoticed(one, situation)),
-        situation,
+        past.filter((one) => isNoticed(one, facts)),
+        facts,
       )
     }
-    observe(seen, recorded)
+    observe(builder, recorded)
   }
-  const situation = situationAfter(seen, setting, events)
-  const present = explain(situation)
-  note(found, explained, present, situation)
+  const facts = toRunFacts(builder, context, events)
+  const present = explain(facts)
+  note(found, explained, present, facts)
   const keys = new Set(present.map(({ cause }) => keyOf(cause)))
   return [...found.values()]
     .map((one) => {
       const isHarmless = one.until === null && !keys.has(keyOf(one.cause))
-      return isHarmless ? { ...one, ...one.first, until: situation.now, isHarmless } : one
+      return isHarmless ? { ...one, ...one.first, until: facts.now, isHarmless } : one
     })
     .sort((a, b) => rankOf(a) - rankOf(b))
 }
 
 /** Whether the fault itself that a cause names is still there, whoever suffers from it. */
-const isInForce = ({ name, seq }: Cause, { cut, barred, faults }: Situation): boolean =>
+const isInForce = ({ name, seq }: Cause, { cut, barred, faults }: RunFacts): boolean =>
   (name === 'slow-disk' && faults.some((fault) => fault.seq === seq)) ||
   (name === 'cut-off' && [...cut.values()].some((fact) => fact.seq === seq)) ||
   (name === 'firewall' &&
     [...barred.values()].some((places) => [...places.values()].some((fact) => fact.seq === seq)))
 
 /** Commands mend what earlier ones were refused for; all other use of a cluster leaves it as it is. */
-const mayMend = (does: Intervention, { complaints }: Seen): boolean =>
-  !isUse(does) || (does.kind === 'etcdctl' && complaints.length > 0)
+const mayFix = (does: Intervention, { failedCommands }: FactsBuilder): boolean =>
+  !isUse(does) || (does.kind === 'etcdctl' && failedCommands.length > 0)
 
 /** A cluster that stands still while nobody asks is being built or mended. */
-function isNoticed({ cause, follows }: Explained, { failures }: Situation): boolean {
+function isNoticed({ cause, follows }: Explained, { failures }: RunFacts): boolean {
   // That a member is not there, or not yet, is no trouble once it is; so it is with who is let in later.
   if (
     /^(?:not-running|addition-refused|removal-refused)$/.test(cause.name) ||
@@ -151,53 +154,53 @@ const isWider = (cause: Cause, other: Cause): boolean =>
   cause.name === other.name && other.machines.every((machine) => cause.machines.includes(machine))
 
 /** Trouble of the whole cluster shows at whichever member is asked. */
-const isSameTrouble = (cause: Cause, other: Cause): boolean =>
+const isSameProblem = (cause: Cause, other: Cause): boolean =>
   cause.name === other.name && cause.sentence === other.sentence
 
 /** Whether all that a cause has led to is still there, under another cause. */
-const isStillFelt = ({ follows }: Explained, told: readonly Explained[]): boolean =>
+const isStillFelt = ({ follows }: Explained, reported: readonly Explained[]): boolean =>
   follows.length > 0 &&
   follows.every(({ kind, machine, seq }) =>
-    told.some((one) =>
-      one.follows.some((hurt) => {
-        return hurt.kind === kind && hurt.machine === machine && hurt.seq === seq
+    reported.some((one) =>
+      one.follows.some((affected) => {
+        return affected.kind === kind && affected.machine === machine && affected.seq === seq
       }),
     ),
   )
 
 function note(
-  found: Map<string, Episode>,
+  found: Map<string, Incident>,
   explained: Set<number>,
   causes: readonly Explained[],
-  situation: Situation,
+  facts: RunFacts,
 ): void {
-  const { now, touchedAt } = situation
+  const { now, touchedAt } = facts
   // What has been explained once needs no guess later, when its cause is half mended.
-  const told = causes.filter(
+  const reported = causes.filter(
     ({ cause, follows }) =>
       cause.name !== 'unexplained' || !follows.every(({ seq }) => explained.has(seq)),
   )
-  for (const { cause, follows } of told) {
+  for (const { cause, follows } of reported) {
     if (cause.name !== 'unexplained') for (const { seq } of follows) explained.add(seq)
   }
-  const keys = new Set(told.map(({ cause }) => keyOf(cause)))
-  for (const [key, episode] of found) {
-    if (episode.until !== null || keys.has(key) || isInForce(episode.cause, situation)) continue
+  const keys = new Set(reported.map(({ cause }) => keyOf(cause)))
+  for (const [key, incident] of found) {
+    if (incident.until !== null || keys.has(key) || isInForce(incident.cause, facts)) continue
     found.delete(key)
-    const heir = told.find(({ cause }) => isSameTrouble(cause, episode.cause))
+    const heir = reported.find(({ cause }) => isSameProblem(cause, incident.cause))
     if (heir !== undefined) {
-      found.set(keyOf(heir.cause), episode)
+      found.set(keyOf(heir.cause), incident)
       continue
     }
     // A cure that is half done changes the cause and mends nothing.
-    if (isStillFelt(episode, told)) continue
+    if (isStillFelt(incident, reported)) continue
     // What is told of more machines by now is no trouble of its own.
-    if (told.some(({ cause }) => isWider(cause, episode.cause))) continue
+    if (reported.some(({ cause }) => isWider(cause, incident.cause))) continue
     // What was done about it meanwhile is no part of it.
-    const until = /^(?:cut-off|firewall|slow-disk)$/.test(episode.cause.name) ? touchedAt : now
-    found.set(`${key} ${episode.first.cause.seq}`, { ...episode, ...episode.first, until })
+    const until = /^(?:cut-off|firewall|slow-disk)$/.test(incident.cause.name) ? touchedAt : now
+    found.set(`${key} ${incident.first.cause.seq}`, { ...incident, ...incident.first, until })
   }
-  for (const one of told) {
+  for (const one of reported) {
     const key = keyOf(one.cause)
     const closed = `${key} ${one.cause.seq}`
     const first = (found.get(key) ?? found.get(closed))?.first ?? one

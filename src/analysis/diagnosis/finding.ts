@@ -1,6 +1,6 @@
 import { sayNames } from '../../base/text/name-list.ts'
-import type { Fact, Situation } from './facts/facts.ts'
-import type { Cure } from './fixes/fix.ts'
+import type { Fact, RunFacts } from './facts/facts.ts'
+import type { Fix } from './fixes/fix.ts'
 import type { Symptom } from './symptom.ts'
 
 /** One possible cause, with all that it would explain. */
@@ -22,11 +22,11 @@ export interface Finding extends Fact {
   /** Numbers of further events that show it. */
   readonly evidence?: readonly number[]
   /** Likeliest first; empty when nothing can be tried. */
-  readonly cures: readonly Cure[]
+  readonly fixes: readonly Fix[]
 }
 
 /** One known kind of trouble: what it may be that hurts. */
-export type Suspect = (situation: Situation, symptoms: readonly Symptom[]) => readonly Finding[]
+export type Suspect = (facts: RunFacts, symptoms: readonly Symptom[]) => readonly Finding[]
 
 /** A finding that may be about several machines. */
 export interface Cause extends Finding {
@@ -39,7 +39,7 @@ export interface Explained {
   readonly cause: Cause
   readonly follows: readonly Symptom[]
   /** Other causes that would explain all of it, the likeliest first; for when the cure of this one fails. */
-  readonly rivals: readonly Cause[]
+  readonly alternatives: readonly Cause[]
 }
 
 /**
@@ -72,28 +72,28 @@ function joined(first: Finding, all: readonly Finding[]): Cause {
     sentence: `${first.sentence} The same goes for ${sayNames(others)}${count}.`,
     explains: [...new Set(all.flatMap(({ explains }) => explains))],
     evidence: all.flatMap(({ seq, evidence = [] }) => [seq, ...evidence]),
-    cures: curesOfAll(all),
+    fixes: combineFixes(all),
   }
 }
 
 /** The first cures of all, done together. */
-function curesOfAll(all: readonly Finding[]): readonly Cure[] {
-  const firsts = all.flatMap(({ cures }) => cures.slice(0, 1))
-  const changes = firsts.flatMap((cure) => (cure.kind === 'anew' ? cure.changes : []))
-  const moves = firsts.flatMap((cure) => (cure.kind === 'now' ? cure.moves : []))
+function combineFixes(all: readonly Finding[]): readonly Fix[] {
+  const firsts = all.flatMap(({ fixes }) => fixes.slice(0, 1))
+  const changes = firsts.flatMap((fix) => (fix.kind === 'rebuild' ? fix.changes : []))
+  const moves = firsts.flatMap((fix) => (fix.kind === 'now' ? fix.moves : []))
   return [
     ...(moves.length === 0 ? [] : [{ kind: 'now' as const, moves }]),
-    ...(changes.length === 0 ? [] : [{ kind: 'anew' as const, changes }]),
+    ...(changes.length === 0 ? [] : [{ kind: 'rebuild' as const, changes }]),
   ]
 }
 
-const rivalsOf = (
+const alternativesTo = (
   causes: readonly Cause[],
   chosen: Cause,
   follows: readonly Symptom[],
 ): readonly Cause[] =>
   causes
-    .filter((cause) => cause !== chosen && cause.cures.length > 0)
+    .filter((cause) => cause !== chosen && cause.fixes.length > 0)
     .filter(({ explains }) => follows.every((one) => explains.includes(one)))
     .sort((a, b) => Number(b.isProven ?? false) - Number(a.isProven ?? false) || a.at - b.at)
 
@@ -106,7 +106,7 @@ export function chooseCauses(
   symptoms: readonly Symptom[],
 ): readonly Explained[] {
   const open = new Set(symptoms)
-  const chosen: Omit<Explained, 'rivals'>[] = []
+  const chosen: Omit<Explained, 'alternatives'>[] = []
   for (let left = causes.length; left > 0 && open.size > 0; left -= 1) {
     const [best] = causes
       .map((cause) => ({ cause, follows: cause.explains.filter((one) => open.has(one)) }))
@@ -122,6 +122,10 @@ export function chooseCauses(
     for (const one of best.follows) open.delete(one)
   }
   return chosen
-    .map(({ cause, follows }) => ({ cause, follows, rivals: rivalsOf(causes, cause, follows) }))
+    .map(({ cause, follows }) => ({
+      cause,
+      follows,
+      alternatives: alternativesTo(causes, cause, follows),
+    }))
     .sort((a, b) => a.cause.at - b.cause.at || a.cause.seq - b.cause.seq)
 }

@@ -1,18 +1,18 @@
 import type { KnownProblem } from './discovery/diagnosis.ts'
 import { diagnoseAll } from './discovery/registry.ts'
-import type { Situation } from './facts/facts.ts'
+import type { RunFacts } from './facts/facts.ts'
 import { mainLineage } from './facts/members.ts'
 import type { Finding, Suspect } from './finding.ts'
 import {
   type Change,
-  type Cure,
+  type Fix,
   type Flags,
   FRESH_TOKEN,
   inTurn,
-  joinAfresh,
+  rejoinEmpty,
   withToken,
 } from './fixes/fix.ts'
-import { cureOf } from './rules/config/user-data.ts'
+import { fixesForFlaw } from './rules/config/user-data.ts'
 import { on, type Symptom } from './symptom.ts'
 
 /** Told although nobody is hurt: what was meant otherwise. */
@@ -34,12 +34,12 @@ const TELLING: ReadonlySet<string> = new Set([
 ])
 
 /** What is known of discovery and user-data. */
-export const known: Suspect = (situation, symptoms) => {
-  const { events, now } = situation
-  const isHurt = symptoms.some(({ kind }) =>
+export const known: Suspect = (facts, symptoms) => {
+  const { events, now } = facts
+  const isConnectivitySymptom = symptoms.some(({ kind }) =>
     /^(?:ended|not-started|waits|unheard|no-quorum)$/.test(kind),
   )
-  if (!isHurt && !events.some(({ event }) => TELLING.has(event.kind))) return []
+  if (!isConnectivitySymptom && !events.some(({ event }) => TELLING.has(event.kind))) return []
   const timeOf = (seq: number): number => events.find((one) => one.seq === seq)?.t ?? 0
   return diagnoseAll(events, now).map((problem): Finding => {
     const isSeen = OF_OTHERS.has(problem.name)
@@ -50,23 +50,23 @@ export const known: Suspect = (situation, symptoms) => {
       const isCaller = event.kind === 'dial.barred' && event.to === machine
       return isSeen && own !== null && (evidence.includes(seq) || isCaller) ? [own] : []
     })
-    const explains = on(symptoms, machine, ...seen).filter((one) => fits(situation, problem, one))
+    const explains = on(symptoms, machine, ...seen).filter((one) => fits(facts, problem, one))
     return {
       ...problem,
-      ...inOwnWords(situation, problem),
+      ...inOwnWords(facts, problem),
       at: timeOf(first),
       seq: first,
       explains,
       isNote: NOTES.has(name),
       isProven: OF_DOCUMENTS.has(name),
-      cures: curesOf(situation, name, machine, explains),
+      fixes: curesOf(facts, name, machine, explains),
     }
   })
 }
 
 /** A refused document is told as `validate` tells it: the parser's own line and words lead astray. */
 function inOwnWords(
-  { mistakeIn }: Situation,
+  { mistakeIn }: RunFacts,
   { name, machine, sentence }: KnownProblem,
 ): Partial<Pick<Finding, 'sentence' | 'remedy'>> {
   const isRefused = name === 'invalid-cloud-config' && sentence.includes('is not valid')
@@ -80,7 +80,7 @@ function inOwnWords(
 }
 
 function fits(
-  { starts, flaws }: Situation,
+  { starts, flaws }: RunFacts,
   { name, sentence }: KnownProblem,
   { kind, machine }: Symptom,
 ): boolean {
@@ -103,58 +103,58 @@ function fits(
 }
 
 function curesOf(
-  situation: Situation,
+  facts: RunFacts,
   name: string,
   machine: string,
   explains: readonly Symptom[],
-): readonly Cure[] {
-  const { starts } = situation
-  const sick = [...new Set([machine, ...explains.map((one) => one.machine)])]
+): readonly Fix[] {
+  const { starts } = facts
+  const unhealthy = [...new Set([machine, ...explains.map((one) => one.machine)])]
   const all = [...new Set(starts.map((start) => start.machine))]
-  const anew = (...changes: readonly Change[]): Cure => ({ kind: 'anew', changes })
+  const anew = (...changes: readonly Change[]): Fix => ({ kind: 'rebuild', changes })
   const own = starts.find((start) => start.machine === machine)?.config
   switch (name) {
     case 'stale-token':
     case 'dead-cluster':
-      return [anew(...withToken(situation, sick))]
+      return [anew(...withToken(facts, unhealthy))]
     case 'burnt-token':
     case 'registered-before':
-      return [anew(...withToken(situation, all))]
+      return [anew(...withToken(facts, all))]
     case 'duplicate-name':
       return [
         anew(
-          ...withToken(situation, sick),
+          ...withToken(facts, unhealthy),
           replaced('*', `--name=${own?.name ?? ''}`, ''),
           replaced('*', `  name: ${own?.name ?? ''}\n`, '\n'),
         ),
       ]
     case 'no-private-address': {
-      const changes = situation.flaws
+      const changes = facts.flaws
         .filter((flaw) => flaw.machine === machine && isEmptied(flaw))
         .flatMap((flaw): readonly Change[] => {
           const variable = /\$(?:public|private)_ipv4/.exec(flaw.message)?.[0]
           if (variable !== undefined) {
-            const all = situation.addresses.get(machine) ?? []
+            const all = facts.addresses.get(machine) ?? []
             const own = all.find((address) => address !== '') ?? ''
             return [replaced(machine, variable, own)]
           }
-          return cureOf(flaw, situation).flatMap((cure) =>
-            cure.kind === 'anew' ? cure.changes : [],
+          return fixesForFlaw(flaw, facts).flatMap((fix) =>
+            fix.kind === 'rebuild' ? fix.changes : [],
           )
         })
       return changes.length === 0 ? [] : [anew(...changes)]
     }
     case 'invalid-cloud-config':
-      return [anew(...sick.map((one) => ({ kind: 'mended' as const, machine: one })))]
+      return [anew(...unhealthy.map((one) => ({ kind: 'autofix' as const, machine: one })))]
     case 'token-placeholder':
       return [anew(replaced(machine, '<token>', FRESH_TOKEN))]
     case 'rival-cluster': {
-      const main = starts.find((start) => start.lineage === mainLineage(situation))?.config
+      const main = starts.find((start) => start.lineage === mainLineage(facts))?.config
       const isOther = own !== undefined && main !== undefined && own.discovery !== main.discovery
       if (isOther) return [anew(replaced(machine, own.discovery, main.discovery))]
       const start = starts.findLast((one) => one.machine === machine)
-      const lineage = mainLineage(situation)
-      return start === undefined ? [] : [joinAfresh(situation, lineage, start, 'not-at-all')]
+      const lineage = mainLineage(facts)
+      return start === undefined ? [] : [rejoinEmpty(facts, lineage, start, 'not-at-all')]
     }
     case 'service-unreachable':
       return [inTurn([[{ kind: 'discovery', state: 'up' }, { kind: 'heal' }]])]
@@ -163,15 +163,15 @@ function curesOf(
       return [inTurn([[{ kind: 'heal' }, open]])]
     }
     case 'incomplete-cluster':
-      return [anew({ kind: 'token-size', size: all.length }, ...withToken(situation, all))]
+      return [anew({ kind: 'token-size', size: all.length }, ...withToken(facts, all))]
     case 'unreachable-peer-address':
-      return publicAddresses(situation, withToken(situation, all))
+      return publicAddresses(facts, withToken(facts, all))
     default:
       return []
   }
 }
 
-const isEmptied = ({ code }: Situation['flaws'][number]): boolean =>
+const isEmptied = ({ code }: RunFacts['flaws'][number]): boolean =>
   /_(?:EMPTY_ADDRESS|UNKNOWN_VARIABLE)$/.test(code)
 
 const replaced = (machine: string, find: string, put: string): Change => ({
@@ -189,12 +189,12 @@ const reachableAt = (own: string): Flags => ({
   'advertise-client-urls': `http://${own}:2379`,
 })
 
-function publicAddresses(situation: Situation, token: readonly Change[]): readonly Cure[] {
-  if (situation.edition === '3.4') {
-    const flags = [...situation.addresses].flatMap(([machine, [, own]]): readonly Change[] =>
+function publicAddresses(facts: RunFacts, token: readonly Change[]): readonly Fix[] {
+  if (facts.edition === '3.4') {
+    const flags = [...facts.addresses].flatMap(([machine, [, own]]): readonly Change[] =>
       own === undefined ? [] : [{ kind: 'flags', machine, from: 0, flags: reachableAt(own) }],
     )
-    return [{ kind: 'anew', changes: [...token, ...flags] }]
+    return [{ kind: 'rebuild', changes: [...token, ...flags] }]
   }
   const aws = 'initial-advertise-peer-urls="http://${COREOS_EC2_IPV4_'
   const changes = [
@@ -209,10 +209,10 @@ function publicAddresses(situation: Situation, token: readonly Change[]): readon
     ),
   ]
   // Between regions a round trip takes longer than the heartbeat of 50 ms with which 0.4 begins.
-  const pace = 'peer-heartbeat-interval: 250\npeer-election-timeout: 1250\npeer-addr:'
+  const timeoutFlags = 'peer-heartbeat-interval: 250\npeer-election-timeout: 1250\npeer-addr:'
   return [
-    { kind: 'anew', changes },
-    { kind: 'anew', changes: [...changes, replaced('*', 'peer-addr:', pace)] },
+    { kind: 'rebuild', changes },
+    { kind: 'rebuild', changes: [...changes, replaced('*', 'peer-addr:', timeoutFlags)] },
   ]
 }
 
@@ -226,18 +226,18 @@ const UNKNOWN_REMEDY =
 function silent(symptom: Extract<Symptom, { readonly kind: 'waits' }>): Finding {
   const { machine, at, seq } = symptom
   const sentence = `The etcd of ${machine} runs, and has found no cluster yet.`
-  const facts = { name: 'unexplained', machine, at, seq, sentence, remedy: UNKNOWN_REMEDY }
-  return { ...facts, explains: [symptom], cures: [] }
+  const common = { name: 'unexplained', machine, at, seq, sentence, remedy: UNKNOWN_REMEDY }
+  return { ...common, explains: [symptom], fixes: [] }
 }
 
 /** Nobody knows why: the last words of the program, and no guess. */
-export const unexplained: Suspect = ({ starts, stillborn }, symptoms) =>
+export const unexplained: Suspect = ({ starts, startupFailures }, symptoms) =>
   symptoms.flatMap((symptom): readonly Finding[] => {
     const { machine, at, seq } = symptom
     if (symptom.kind === 'waits') return [silent(symptom)]
     if (symptom.kind !== 'ended' && symptom.kind !== 'not-started') return []
     const words = shortened(symptom.kind === 'ended' ? symptom.start.words : symptom.words)
-    const ends = [...starts.filter(({ end }) => end !== null && !end.isMeant), ...stillborn]
+    const ends = [...starts.filter(({ end }) => end !== null && !end.isMeant), ...startupFailures]
     const times = ends.filter((one) => one.machine === machine).length
     const what =
       times === 0 ? `No etcd runs on ${machine}` : `The etcd of ${machine} ended by itself`
@@ -250,7 +250,7 @@ export const unexplained: Suspect = ({ starts, stillborn }, symptoms) =>
         sentence: `${what}${times > 1 ? ` ${times} times` : ''}.${words === '' ? '' : ` Its last words: "${words}".`}`,
         remedy: UNKNOWN_REMEDY,
         explains: [symptom],
-        cures: [],
+        fixes: [],
       },
     ]
   })

@@ -1,31 +1,31 @@
 import { DIAGNOSERS } from './discovery/registry.ts'
 import type { Suspect } from './finding.ts'
 import { known } from './known.ts'
-import { rivalFounders } from './rules/bootstrap/bootstrap-mismatch.ts'
-import { foundedApart } from './rules/bootstrap/bootstrapped-separately.ts'
+import { bootstrapMismatch } from './rules/bootstrap/bootstrap-mismatch.ts'
+import { bootstrappedSeparately } from './rules/bootstrap/bootstrapped-separately.ts'
 import { duplicateName04 } from './rules/bootstrap/duplicate-name-04.ts'
 import { nameTwice } from './rules/bootstrap/name-twice.ts'
-import { nobodyFounds } from './rules/bootstrap/no-bootstrap-member.ts'
-import { foundedTwice } from './rules/bootstrap/rebootstrapped.ts'
-import { brokenCommand, COMMAND_CAUSES } from './rules/client/etcdctl-error/etcdctl-error.ts'
+import { noBootstrapMember } from './rules/bootstrap/no-bootstrap-member.ts'
+import { rebootstrapped } from './rules/bootstrap/rebootstrapped.ts'
+import { COMMAND_CAUSES, etcdctlError } from './rules/client/etcdctl-error/etcdctl-error.ts'
 import { listensElsewhere, listensToItself } from './rules/client/listen-address.ts'
 import { otherKeySpace } from './rules/client/other-key-space.ts'
-import { deafAddress } from './rules/client/unreachable-endpoint.ts'
-import { v2Off } from './rules/client/v2-api-off.ts'
+import { unreachableEndpoint } from './rules/client/unreachable-endpoint.ts'
+import { v2ApiOff } from './rules/client/v2-api-off.ts'
 import { wrongPort } from './rules/client/wrong-port.ts'
-import { lateHeartbeats } from './rules/config/election-too-soon.ts'
+import { electionTooSoon } from './rules/config/election-too-soon.ts'
 import { startedTooEarly } from './rules/config/started-too-early.ts'
-import { REFUSED_SETTINGS, refusedSetting } from './rules/config/startup-error/startup-error.ts'
+import { REFUSED_SETTINGS, startupError } from './rules/config/startup-error/startup-error.ts'
 import { failedUnit, flawedDocument } from './rules/config/user-data.ts'
 import { wrongClock } from './rules/config/wrong-clock.ts'
 import { discoveryOnMember } from './rules/discovery/discovery-on-member.ts'
-import { noAnswerFromService } from './rules/discovery/no-service-response.ts'
+import { noServiceResponse } from './rules/discovery/no-service-response.ts'
 import { secondCluster } from './rules/discovery/second-cluster.ts'
 import { tokensDiffer } from './rules/discovery/tokens-differ.ts'
 import { unknownToken } from './rules/discovery/unknown-token.ts'
 import { additionRefused } from './rules/membership/addition-refused.ts'
 import { badPeerUrl } from './rules/membership/bad-peer-url.ts'
-import { forcedApart } from './rules/membership/force-new-cluster.ts'
+import { forceNewCluster } from './rules/membership/force-new-cluster.ts'
 import { learnerBehind } from './rules/membership/learner-behind.ts'
 import { listsDiffer } from './rules/membership/lists-differ.ts'
 import { memberGone } from './rules/membership/member-gone.ts'
@@ -36,15 +36,15 @@ import { removalRefused } from './rules/membership/removal-refused.ts'
 import { removedMember } from './rules/membership/removed-member.ts'
 import { loopbackAdvertised } from './rules/network/loopback-advertised.ts'
 import { loopbackJoiner } from './rules/network/loopback-joiner.ts'
-import { hiddenPeers } from './rules/network/loopback-listeners.ts'
+import { loopbackListeners } from './rules/network/loopback-listeners.ts'
 import { lossyNetwork } from './rules/network/lossy-network.ts'
 import { movedAddress } from './rules/network/moved-address.ts'
-import { cutOff } from './rules/network/partitioned.ts'
+import { partitioned } from './rules/network/partitioned.ts'
 import { portsDiffer } from './rules/network/ports-differ.ts'
 import { sharedAddress } from './rules/network/shared-address.ts'
 import { slowNetwork } from './rules/network/slow-network.ts'
 import { unknownName } from './rules/network/unknown-name.ts'
-import { oddDisk } from './rules/storage/bad-data-dir.ts'
+import { badDataDir } from './rules/storage/bad-data-dir.ts'
 import { lostDisk } from './rules/storage/lost-disk.ts'
 import { otherDirectory } from './rules/storage/other-directory.ts'
 import { sharedDirectory } from './rules/storage/shared-directory.ts'
@@ -54,47 +54,47 @@ import { slowDisk } from './rules/storage/slow-disk.ts'
 export const SUSPECTS: readonly Suspect[] = [
   badPeerUrl,
   quorumLost,
-  cutOff,
+  partitioned,
   memberGone,
   startedTooEarly,
   sharedAddress,
   tokensDiffer,
   listensElsewhere,
-  lateHeartbeats,
+  electionTooSoon,
   loopbackJoiner,
   discoveryOnMember,
   removedMember,
-  foundedTwice,
-  oddDisk,
+  rebootstrapped,
+  badDataDir,
   lostDisk,
   otherDirectory,
-  foundedApart,
+  bootstrappedSeparately,
   nameTwice,
   listsDiffer,
-  nobodyFounds,
+  noBootstrapMember,
   notAdded,
   newName,
   additionRefused,
   removalRefused,
-  forcedApart,
+  forceNewCluster,
   unknownName,
-  hiddenPeers,
+  loopbackListeners,
   portsDiffer,
   movedAddress,
   loopbackAdvertised,
   listensToItself,
-  deafAddress,
+  unreachableEndpoint,
   wrongPort,
-  v2Off,
-  brokenCommand,
+  v2ApiOff,
+  etcdctlError,
   learnerBehind,
   otherKeySpace,
   sharedDirectory,
   duplicateName04,
   unknownToken,
-  rivalFounders,
+  bootstrapMismatch,
   secondCluster,
-  noAnswerFromService,
+  noServiceResponse,
   slowDisk,
   slowNetwork,
   lossyNetwork,
@@ -102,7 +102,7 @@ export const SUSPECTS: readonly Suspect[] = [
   known,
   flawedDocument,
   failedUnit,
-  refusedSetting,
+  startupError,
 ]
 
 /** Names of everything that can be diagnosed, for expectations. */

@@ -1,15 +1,15 @@
 import { saySpan } from '../../base/text/format-time.ts'
 import { type Micros, type SimTime, seconds } from '../../base/time.ts'
 import type {
-  Asked,
-  Complaint,
+  ClientRequest,
   Fact,
+  FailedCommand,
   Listed,
+  RunFacts,
   ShortLived,
-  Situation,
   Start,
   StartStep,
-  Stillborn,
+  StartupFailure,
 } from './facts/facts.ts'
 import { lastOn, mainLineage, membersOf, ownerOf, runningOn } from './facts/members.ts'
 import { type Missing, quorumOf, removedFrom, strangers } from './facts/quorum.ts'
@@ -41,9 +41,9 @@ export type Symptom = Fact & { readonly machine: string } & (
     | { readonly kind: 'apart'; readonly start: Start }
     | { readonly kind: 'unheard'; readonly listed: Listed }
     | { readonly kind: 'barred'; readonly to: string }
-    | { readonly kind: 'refused'; readonly asked: Asked }
+    | { readonly kind: 'refused'; readonly asked: ClientRequest }
     /** etcdctl was told what is wrong. */
-    | { readonly kind: 'rejected'; readonly complaint: Complaint }
+    | { readonly kind: 'rejected'; readonly command: FailedCommand }
     /** It has founded its cluster once more, beside one who remembers it. */
     | { readonly kind: 'forgotten'; readonly start: Start }
     /** A call to a member that the others go on without. */
@@ -55,23 +55,21 @@ export type Symptom = Fact & { readonly machine: string } & (
 type Of<K extends Symptom['kind']> = Extract<Symptom, { readonly kind: K }>
 
 /** All complaints, in the order in which they began; none when all is well. */
-export function symptomsOf(situation: Situation): readonly Symptom[] {
-  const { starts, now, violated, shortLived } = situation
+export function symptomsOf(facts: RunFacts): readonly Symptom[] {
+  const { starts, now, violated, shortLived } = facts
   const machines = new Set(starts.map(({ machine }) => machine))
   return [
-    ...[...machines].flatMap((machine) => endedOn(situation, machine)),
-    ...notStarted(situation),
-    ...[...situation.lists.keys()].flatMap((lineage) => ofCluster(situation, lineage)),
-    ...starts.flatMap((start) =>
-      isWaiting(situation, start) ? [{ ...start, ...waits(start) }] : [],
-    ),
-    ...strayed(situation).map((start) => {
+    ...[...machines].flatMap((machine) => endedOn(facts, machine)),
+    ...notStarted(facts),
+    ...[...facts.lists.keys()].flatMap((lineage) => ofCluster(facts, lineage)),
+    ...starts.flatMap((start) => (isWaiting(facts, start) ? [{ ...start, ...waits(start) }] : [])),
+    ...strayed(facts).map((start) => {
       // It may have looked for the others for long before it founded its own.
       return { ...start, at: start.serving ?? start.at, kind: 'apart' as const, start }
     }),
-    ...refused(situation),
-    ...rejected(situation).map((one) => ({ ...one, kind: 'rejected' as const })),
-    ...foundedAgain(situation).flatMap(({ start, witness, isAlone }) =>
+    ...refused(facts),
+    ...rejected(facts).map((one) => ({ ...one, kind: 'rejected' as const })),
+    ...foundedAgain(facts).flatMap(({ start, witness, isAlone }) =>
       (witness === undefined && !isAlone) || start.end !== null
         ? []
         : [{ ...start, kind: 'forgotten' as const, start }],
@@ -86,7 +84,7 @@ export function symptomsOf(situation: Situation): readonly Symptom[] {
 const waits = (start: Start) => ({ kind: 'waits' as const, start })
 
 /** An etcd ended by itself, and none has served on that machine since. */
-function endedOn({ starts, down }: Situation, machine: string): readonly Of<'ended'>[] {
+function endedOn({ starts, down }: RunFacts, machine: string): readonly Of<'ended'>[] {
   if (down.has(machine)) return []
   const own = starts.filter((start) => start.machine === machine)
   const served = own.findLastIndex(({ serving, end }) => serving !== null && end === null)
@@ -98,65 +96,65 @@ function endedOn({ starts, down }: Situation, machine: string): readonly Of<'end
 }
 
 /** Longer than any election takes, and any start. */
-const PATIENCE_US = seconds(5)
+const TIMEOUT_US = seconds(5)
 
 /** Flaws of user-data that keep etcd from being started at all. */
 const NEVER_STARTED = /_NEVER_STARTED$/
 const FAILED_UNIT = /^(?:Failed to start .*|[\w@.-]*etcd[\w@.-]*: .*)/
 
 /** Whether a machine's user-data name a unit of etcd, wherever it stands. */
-const wantsEtcd = ({ documents }: Situation, machine: string): boolean =>
+const wantsEtcd = ({ documents }: RunFacts, machine: string): boolean =>
   /name: *["']?etcd2?\.service/.test(documents.get(machine) ?? '')
 
 /** No etcd has come so far as to read its settings. */
-function notStarted(situation: Situation): readonly Of<'not-started'>[] {
-  const { stillborn, flaws, unitTroubles, unprepared, wanted, standIns } = situation
-  const { starts, down, now } = situation
+function notStarted(facts: RunFacts): readonly Of<'not-started'>[] {
+  const { startupFailures, flaws, unitErrors, unprepared, wanted, standIns } = facts
+  const { starts, down, now } = facts
   const first = new Map<string, Of<'not-started'>>()
-  const note = (machine: string, { at, seq }: Fact, words: string, by?: Stillborn): void => {
+  const note = (machine: string, { at, seq }: Fact, words: string, by?: StartupFailure): void => {
     const isThere = starts.some((start) => start.machine === machine)
     if (first.has(machine) || isThere || down.has(machine)) return
     const byHand = by?.byHand ?? null
     first.set(machine, { kind: 'not-started', machine, at, seq, byHand, words })
   }
-  for (const one of stillborn) note(one.machine, one, one.words, one)
+  for (const one of startupFailures) note(one.machine, one, one.words, one)
   for (const [machine, one] of standIns) note(machine, one, '')
-  for (const [machine, troubles] of unitTroubles) {
-    const isWanted = wantsEtcd(situation, machine)
-    const refusal = troubles.find(({ text }) => text.startsWith('Failed to apply cloud-config'))
+  for (const [machine, errors] of unitErrors) {
+    const isWanted = wantsEtcd(facts, machine)
+    const refusal = errors.find(({ text }) => text.startsWith('Failed to apply cloud-config'))
     if (isWanted && refusal !== undefined) note(machine, refusal, refusal.text)
-    const isOfEtcd = troubles.some(({ text }) => /etcd/.test(text))
-    const line = troubles.find(({ text }) => FAILED_UNIT.test(text))
+    const isOfEtcd = errors.some(({ text }) => /etcd/.test(text))
+    const line = errors.find(({ text }) => FAILED_UNIT.test(text))
     if (isOfEtcd && line !== undefined) note(machine, line, line.text)
   }
   for (const [machine, fact] of unprepared) note(machine, fact, '')
   for (const [machine, fact] of wanted) {
-    if (now - fact.at >= PATIENCE_US) note(machine, fact, '')
+    if (now - fact.at >= TIMEOUT_US) note(machine, fact, '')
   }
   for (const flaw of flaws) {
     const isLeftOut =
-      /_(?:UNKNOWN_KEY|WRONG_TYPE)$/.test(flaw.code) && wantsEtcd(situation, flaw.machine)
+      /_(?:UNKNOWN_KEY|WRONG_TYPE)$/.test(flaw.code) && wantsEtcd(facts, flaw.machine)
     const isOfEtcd = NEVER_STARTED.test(flaw.code) && /etcd/.test(flaw.message)
-    if (isOfEtcd || (isLeftOut && now - flaw.at >= PATIENCE_US)) note(flaw.machine, flaw, '')
+    if (isOfEtcd || (isLeftOut && now - flaw.at >= TIMEOUT_US)) note(flaw.machine, flaw, '')
   }
   return [...first.values()]
 }
 
-function ofCluster(situation: Situation, lineage: string): readonly Symptom[] {
-  const { now, failures } = situation
-  const quorum = quorumOf(situation, lineage)
+function ofCluster(facts: RunFacts, lineage: string): readonly Symptom[] {
+  const { now, failures } = facts
+  const quorum = quorumOf(facts, lineage)
   const { needed, present, missing, members } = quorum
   const [one] = present
   if (one !== undefined && present.length >= needed) {
     return [
-      ...unsteady(situation, one),
-      ...slow(situation, one),
-      ...unheard(situation, lineage),
-      ...barredIn(situation, lineage).map((one) => ({ ...one, kind: 'barred' as const })),
-      ...[...missing, ...removedFrom(situation, lineage)].flatMap((gone) => {
-        return unanswered(situation, gone)
+      ...unsteady(facts, one),
+      ...slow(facts, one),
+      ...unheard(facts, lineage),
+      ...barredIn(facts, lineage).map((one) => ({ ...one, kind: 'barred' as const })),
+      ...[...missing, ...removedFrom(facts, lineage)].flatMap((gone) => {
+        return unanswered(facts, gone)
       }),
-      ...strangers(situation, quorum).map((start) => ({
+      ...strangers(facts, quorum).map((start) => ({
         ...start,
         kind: 'apart' as const,
         start,
@@ -164,30 +162,30 @@ function ofCluster(situation: Situation, lineage: string): readonly Symptom[] {
     ]
   }
   const lostBy = missing[members.length - needed]
-  if (lostBy === undefined || now - lostBy.at < PATIENCE_US) return []
+  if (lostBy === undefined || now - lostBy.at < TIMEOUT_US) return []
   // Where nobody is left, nobody complains unless somebody asks.
-  const isAsked = ({ at, url }: Situation['failures'][number]): boolean => {
-    const owner = ownerOf(situation, url) ?? ''
+  const isAsked = ({ at, url }: RunFacts['failures'][number]): boolean => {
+    const owner = ownerOf(facts, url) ?? ''
     const isGone = missing.some(({ machine }) => machine === owner)
-    return at >= lostBy.at && isGone && runningOn(situation, owner) === undefined
+    return at >= lostBy.at && isGone && runningOn(facts, owner) === undefined
   }
   const isMissed = one !== undefined || failures.some(isAsked)
-  const hasServed = situation.starts.some((own) => own.lineage === lineage && own.serving !== null)
+  const hasServed = facts.starts.some((own) => own.lineage === lineage && own.serving !== null)
   // A cluster that has never been one, beside another: its member waits, and no write is missed.
-  if (!hasServed && mainLineage(situation) !== '') {
-    return one === undefined || isWaiting(situation, one) ? [] : [{ ...one, ...waits(one) }]
+  if (!hasServed && mainLineage(facts) !== '') {
+    return one === undefined || isWaiting(facts, one) ? [] : [{ ...one, ...waits(one) }]
   }
   const machine = one?.machine ?? lostBy.machine ?? ''
   return isMissed ? [{ kind: 'no-quorum', machine, lineage, at: lostBy.at, seq: lostBy.seq }] : []
 }
 
 /** The last thing that somebody asked of a member that is not there came to nothing. */
-function unanswered(situation: Situation, missing: Missing): readonly Of<'unanswered'>[] {
+function unanswered(facts: RunFacts, missing: Missing): readonly Of<'unanswered'>[] {
   const { machine, why } = missing
   if (machine === undefined || !/^(?:off|stopped|paused|cut-off|removed)$/.test(why)) return []
   // Who ended by itself is complained about as such.
-  if (lastOn(situation, machine)?.end?.isMeant === false) return []
-  const failure = situation.failures.findLast(({ url }) => ownerOf(situation, url) === machine)
+  if (lastOn(facts, machine)?.end?.isMeant === false) return []
+  const failure = facts.failures.findLast(({ url }) => ownerOf(facts, url) === machine)
   if (failure === undefined || failure.at < missing.at) return []
   const { at, seq, id } = failure
   return [{ kind: 'unanswered', at, seq, machine, id, missing }]
@@ -197,12 +195,12 @@ function unanswered(situation: Situation, missing: Missing): readonly Of<'unansw
 const MANY_ELECTIONS = 3
 
 function unsteady(
-  { leaders, touchedAt, now }: Situation,
+  { leaders, touchedAt, now }: RunFacts,
   { lineage, machine }: Start,
 ): readonly Of<'unsteady'>[] {
   const known = leaders.get(lineage)
   if (known === undefined) return []
-  const calmFrom = touchedAt + PATIENCE_US
+  const calmFrom = touchedAt + TIMEOUT_US
   const elections = known.elections.filter((at) => at > calmFrom)
   const last = elections.at(-1) ?? 0
   const [at] = elections
@@ -211,11 +209,11 @@ function unsteady(
 }
 
 /** A disk that needs longer than a heartbeat for a write makes everybody wait. */
-function slow(situation: Situation, start: Start): readonly Of<'slow'>[] {
+function slow(facts: RunFacts, start: Start): readonly Of<'slow'>[] {
   const { lineage, config, serving } = start
-  const { overloaded, syncUs, edition, slowWrite } = situation
+  const { overloaded, syncUs, edition, slowWrite } = facts
   const took = { kind: 'slow', lineage, tookUs: slowWrite?.tookUs ?? 0 } as const
-  const members = situation.starts.filter((one) => one.lineage === lineage && one.end === null)
+  const members = facts.starts.filter((one) => one.lineage === lineage && one.end === null)
   const warned = members.flatMap(({ machine }) => {
     const fact = overloaded.get(machine)
     return fact === undefined ? [] : [{ ...fact, machine }]
@@ -224,7 +222,7 @@ function slow(situation: Situation, start: Start): readonly Of<'slow'>[] {
   if (first !== undefined) return [{ ...first, ...took }]
   if (slowWrite !== null)
     return [{ ...took, machine: slowWrite.via, at: slowWrite.at, seq: slowWrite.seq }]
-  const vain = callInVain(situation)
+  const vain = callInVain(facts)
   if (vain !== undefined) {
     const { at, seq, id: call, slowed } = vain
     // Whoever has a disk of its own speed tells whether the cluster works.
@@ -237,7 +235,7 @@ function slow(situation: Situation, start: Start): readonly Of<'slow'>[] {
 }
 
 /** The last call that came to nothing since a step has slowed a disk; undefined when a write went well later. */
-function callInVain({ faults, failures, wroteAt }: Situation) {
+function callInVain({ faults, failures, wroteAt }: RunFacts) {
   const fault = faults.find(({ does }) => does.kind === 'slow-disk')
   const last = failures.at(-1)
   const isOpen = fault !== undefined && last !== undefined && last.at >= Math.max(fault.at, wroteAt)
@@ -248,10 +246,10 @@ function callInVain({ faults, failures, wroteAt }: Situation) {
  * It runs, and has served nobody for longer than any start takes; who calls in vain, or finds another etcd in its
  * data directory, is noticed earlier.
  */
-function isWaiting(situation: Situation, start: Start): boolean {
-  const { now, down, barred, starts } = situation
+function isWaiting(facts: RunFacts, start: Start): boolean {
+  const { now, down, barred, starts } = facts
   const { end, serving, at, config, machine } = start
-  if (isProxyOfNobody(situation, start)) return true
+  if (isProxyOfNobody(facts, start)) return true
   if (config.begins === 'proxy' || down.has(machine)) return false
   const isLockedOut = starts.some(
     (one) =>
@@ -260,36 +258,36 @@ function isWaiting(situation: Situation, start: Start): boolean {
       one.seq < start.seq &&
       one.config.dataDir === config.dataDir,
   )
-  const patience = barred.has(machine) || isLockedOut ? PATIENCE_US : seconds(25)
-  return end === null && serving === null && now - at >= patience
+  const timeoutUs = barred.has(machine) || isLockedOut ? TIMEOUT_US : seconds(25)
+  return end === null && serving === null && now - at >= timeoutUs
 }
 
 /** The list names a peer address at which the member does not listen. */
-function unheard(situation: Situation, lineage: string): readonly Of<'unheard'>[] {
-  const members = membersOf(situation, lineage)
+function unheard(facts: RunFacts, lineage: string): readonly Of<'unheard'>[] {
+  const members = membersOf(facts, lineage)
   if (members.length < 2) return []
   return members.flatMap((listed): readonly Of<'unheard'>[] => {
-    const start = situation.starts.findLast(
+    const start = facts.starts.findLast(
       (one) => one.id === listed.id && one.lineage === lineage && one.end === null,
     )
     if (start === undefined || listed.url === '') return []
     const { at, seq, machine } = start
-    return isHeard(situation, listed, start) ? [] : [{ kind: 'unheard', at, seq, machine, listed }]
+    return isHeard(facts, listed, start) ? [] : [{ kind: 'unheard', at, seq, machine, listed }]
   })
 }
 
 /** Answers that speak of settings. Silence and errors of a cluster are effects of something else. */
-function refused(situation: Situation): readonly Of<'refused'>[] {
-  const { refusals, starts } = situation
-  return [...refusals, ...deafened(situation)].flatMap((asked): readonly Of<'refused'>[] => {
+function refused(facts: RunFacts): readonly Of<'refused'>[] {
+  const { refusals, starts } = facts
+  return [...refusals, ...deafened(facts)].flatMap((asked): readonly Of<'refused'>[] => {
     const { at, seq, via, url, failure, status } = asked
     if (status !== null && status >= 500) {
-      const machine = refusedChange(situation, asked)
+      const machine = refusedChange(facts, asked)
       return machine === undefined ? [] : [{ kind: 'refused', at, seq, machine, asked }]
     }
-    const machine = ownerOf(situation, url) ?? via
-    const isAlive = runningOn(situation, machine) !== undefined
-    const isBarred = barredPlace(situation, asked) !== undefined
+    const machine = ownerOf(facts, url) ?? via
+    const isAlive = runningOn(facts, machine) !== undefined
+    const isBarred = barredPlace(facts, asked) !== undefined
     const isUnknown = !starts.some((start) => start.machine === machine)
     const isHeld = failure === 'refused' ? isAlive || isUnknown : isBarred
     return failure === null || isHeld ? [{ kind: 'refused', at, seq, machine, asked }] : []
@@ -297,7 +295,7 @@ function refused(situation: Situation): readonly Of<'refused'>[] {
 }
 
 /** A time as the lines about a trouble have it: `10 s`, `12.5 s`. */
-export const sayAt = (at: Micros): string =>
+export const formatTime = (at: Micros): string =>
   at < seconds(1000) ? `${Math.round(at / 100_000) / 10} s` : saySpan(at)
 
 /** The symptoms of these machines. */
@@ -311,14 +309,14 @@ export const endings = (symptoms: readonly Symptom[]): readonly Of<'ended'>[] =>
   symptoms.filter((one): one is Of<'ended'> => one.kind === 'ended')
 
 /** Whether a machine's last etcd still runs. */
-export const isRunning = (situation: Situation, machine: string): boolean =>
-  lastOn(situation, machine)?.end === null
+export const isRunning = (facts: RunFacts, machine: string): boolean =>
+  lastOn(facts, machine)?.end === null
 
 /** Failures that an address or a token can explain. */
-export const isHurt = ({ kind }: Symptom): boolean =>
+export const isConnectivitySymptom = ({ kind }: Symptom): boolean =>
   /^(?:ended|waits|apart|unheard|no-quorum|refused)$/.test(kind)
 
-type Restless = Extract<Symptom, { readonly kind: 'unsteady' | 'slow' }>
+type TimingSymptom = Extract<Symptom, { readonly kind: 'unsteady' | 'slow' }>
 
-export const restless = (symptoms: readonly Symptom[]): readonly Restless[] =>
-  symptoms.filter((one): one is Restless => one.kind === 'unsteady' || one.kind === 'slow')
+export const timingSymptoms = (symptoms: readonly Symptom[]): readonly TimingSymptom[] =>
+  symptoms.filter((one): one is TimingSymptom => one.kind === 'unsteady' || one.kind === 'slow')

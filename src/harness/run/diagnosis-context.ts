@@ -1,4 +1,4 @@
-import type { Setting } from '../../analysis/diagnosis/facts/facts.ts'
+import type { DiagnosisContext } from '../../analysis/diagnosis/facts/facts.ts'
 import { FLAGS as FLAGS_34 } from '../../etcd/server/options/flag-table.ts'
 import { FLAGS as FLAGS_04 } from '../../etcd/v04/options/flag-table.ts'
 import { lintUserData } from '../../machine/lint/lint.ts'
@@ -6,9 +6,9 @@ import type { Scenario } from '../scenario/scenario.ts'
 import type { RunView } from './run-view.ts'
 
 /** What the events of a run do not say of themselves. */
-export function settingOf(
+export function createDiagnosisContext(
   run: Pick<RunView, 'violations'> & { readonly scenario: Scenario; readonly now: number },
-): Setting {
+): DiagnosisContext {
   const { scenario, now } = run
   const { edition, machines, discovery, network, expect } = scenario
   const meant = new Set(

@@ -10,7 +10,7 @@ import type { ChronicleView } from '../../world/trace/trace-store.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { bugNames } from './compile.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
-import { type Trouble, troublesOf } from './fixes/verified-diagnoses.ts'
+import { type Trouble, verifiedDiagnoses } from './fixes/verified-diagnoses.ts'
 import { Simulation } from './simulation.ts'
 import type { SimulationLimits, SimulationOptions } from './simulation-options.ts'
 
@@ -122,7 +122,7 @@ export function judgeRun(simulation: Simulation, end: RunEnd): Run {
       return diagnoses
     },
     tryCures() {
-      troubles ??= ended.isWhole ? troublesOf(ended) : []
+      troubles ??= ended.isWhole ? verifiedDiagnoses(ended) : []
       return troubles
     },
     verdict: verdictOf(parts, simulation.notFound),

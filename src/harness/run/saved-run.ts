@@ -7,7 +7,7 @@ import type { TraceFile } from '../../world/trace/ndjson.ts'
 import { readTrace } from '../../world/trace/ndjson-reader.ts'
 import { Chronicle } from '../../world/trace/trace-store.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { settingOf } from './diagnosis-context.ts'
+import { createDiagnosisContext } from './diagnosis-context.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
 import { commandOf, type Run, type Verdict } from './run.ts'
 
@@ -48,8 +48,8 @@ export function savedRun(text: string, file: string): Run {
   const { kind, at } = footer.end
   // Checks also hear what no trace has: only what was broken then is.
   const violations = checker.violations.filter(({ invariant }) => broken.has(invariant))
-  const setting = settingOf({ scenario, now: at, violations: () => violations })
-  const diagnoses = diagnose([...chronicle.unrepeated()], setting)
+  const context = createDiagnosisContext({ scenario, now: at, violations: () => violations })
+  const diagnoses = diagnose([...chronicle.unrepeated()], context)
   return {
     scenario,
     seed: header.seed,

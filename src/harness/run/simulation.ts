@@ -22,7 +22,7 @@ import { Chronicle, type ChronicleView } from '../../world/trace/trace-store.ts'
 import { withSeed } from '../fuzz/generate.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { compile, partsOf } from './compile.ts'
-import { settingOf } from './diagnosis-context.ts'
+import { createDiagnosisContext } from './diagnosis-context.ts'
 import { type ExpectationResult, Watch } from './expectation-monitor.ts'
 import { NameBook, type Serving } from './member-names.ts'
 import { Recording } from './recording.ts'
@@ -248,7 +248,9 @@ export class Simulation implements RunView {
    * well; null when the first events are not kept, without which nothing can be told.
    */
   diagnoses(): readonly Diagnosis[] | null {
-    return this.isWhole ? diagnose([...this.chronicle.unrepeated()], settingOf(this)) : null
+    return this.isWhole
+      ? diagnose([...this.chronicle.unrepeated()], createDiagnosisContext(this))
+      : null
   }
 
   /** What became of the expectations; those still open did not hold. */

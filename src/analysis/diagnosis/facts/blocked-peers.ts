@@ -2,7 +2,7 @@ import type { DialBarred } from '../../../sim/network/event.ts'
 import type { Recorded } from '../../../world/trace/event.ts'
 
 /** A machine dialled the peer address of another one and had no way to it. */
-export interface BarredPeer {
+export interface BlockedPeer {
   /** Who dialled. */
   readonly machine: string
   /** Whose address it is. */
@@ -15,9 +15,9 @@ export interface BarredPeer {
 }
 
 /** Every dial to a peer address that cannot be reached from where it was dialled, in order. */
-export function barredPeers(events: readonly Recorded[]): readonly BarredPeer[] {
+export function blockedPeers(events: readonly Recorded[]): readonly BlockedPeer[] {
   const givenOut = new Map<string, number>()
-  const barred: BarredPeer[] = []
+  const barred: BlockedPeer[] = []
   for (const { machine, seq, event } of events) {
     for (const address of peerAddressesIn(event)) {
       if (!givenOut.has(address)) givenOut.set(address, seq)

@@ -3,14 +3,14 @@ import type { Edition } from '../../../base/version.ts'
 import type { BarredWhy } from '../../../sim/network/event.ts'
 import type { TraceEvent } from '../../../world/trace/event.ts'
 import type {
-  Asked,
-  Complaint,
+  ClientRequest,
   End,
   Fact,
+  FailedCommand,
   Leadership,
   Listed,
   OddDisk,
-  Situation,
+  RunFacts,
   StandIn,
   Start,
   StartStep,
@@ -20,15 +20,15 @@ import type {
 export type EventOf<K extends TraceEvent['kind']> = Extract<TraceEvent, { readonly kind: K }>
 
 /** When and where an event was told; no machine is the empty text. */
-export interface Told extends Fact {
+export interface MachineFact extends Fact {
   readonly machine: string
 }
 
 /** Takes an event of a kind into account. */
 export type Handler<K extends TraceEvent['kind']> = (
-  seen: Seen,
+  builder: FactsBuilder,
   event: EventOf<K>,
-  told: Told,
+  origin: MachineFact,
 ) => void
 
 /** What an etcd process has said that matters most so far. */
@@ -49,35 +49,35 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] }
 type List<T> = T extends readonly (infer E)[] ? E[] : never
 
 /** A situation in the making, with what only its making needs. */
-export interface Seen {
+export interface FactsBuilder {
   readonly edition: Edition
   readonly starts: Start[]
-  readonly stillborn: List<Situation['stillborn']>
+  readonly startupFailures: List<RunFacts['startupFailures']>
   readonly lists: Map<string, Map<string, Listed>>
   readonly leaders: Map<string, Leadership>
-  readonly lostDisks: Told[]
+  readonly lostDisks: MachineFact[]
   readonly down: Map<string, Fact & { readonly how: 'off' | 'paused' }>
   readonly cut: Map<string, Fact>
-  faults: Situation['faults']
+  faults: RunFacts['faults']
   readonly planted: string[]
   readonly skews: Map<string, Fact & { readonly byUs: number }>
   touchedAt: number
-  refusals: readonly Asked[]
-  complaints: readonly Complaint[]
+  refusals: readonly ClientRequest[]
+  failedCommands: readonly FailedCommand[]
   /** Commands of etcdctl that have not ended. */
-  readonly typed: Map<string, Complaint>
+  readonly typed: Map<string, FailedCommand>
   readonly learners: Set<string>
   /** `v2 /a`: keys that clients have written, and by which API. */
   readonly written: Map<string, string>
   readonly odd: Map<string, OddDisk>
-  readonly failures: List<Situation['failures']>
+  readonly failures: List<RunFacts['failures']>
   readonly wanted: Map<string, Fact>
   readonly unprepared: Map<string, Fact>
-  readonly shortLived: List<Situation['shortLived']>
-  readonly unitTroubles: Map<string, readonly (Fact & { readonly text: string })[]>
+  readonly shortLived: List<RunFacts['shortLived']>
+  readonly unitErrors: Map<string, readonly (Fact & { readonly text: string })[]>
   readonly standIns: Map<string, StandIn>
-  readonly flaws: List<Situation['flaws']>
-  slowWrite: Situation['slowWrite']
+  readonly flaws: List<RunFacts['flaws']>
+  slowWrite: RunFacts['slowWrite']
   wroteAt: SimTime
   readonly barred: Map<string, ReadonlyMap<string, Fact & { readonly why: BarredWhy }>>
   readonly overloaded: Map<string, Fact>
@@ -97,17 +97,17 @@ export interface Seen {
   readonly lastProcess: Map<string, number>
   /** Units named after etcd, by process, with the number of their start. */
   readonly units: Map<number, { readonly unit: string; readonly seq: number }>
-  readonly pending: Map<string, Mutable<Asked>>
+  readonly pending: Map<string, Mutable<ClientRequest>>
   /** Keys with a lifetime: since when, and for how long. */
   readonly lifetimes: Map<string, { readonly at: number; readonly ttlSeconds: number }>
 }
 
 /** Nothing has happened yet. */
-export function createSeen(edition: Edition): Seen {
+export function createFactsBuilder(edition: Edition): FactsBuilder {
   return {
     edition,
     starts: [],
-    stillborn: [],
+    startupFailures: [],
     lists: new Map(),
     leaders: new Map(),
     lostDisks: [],
@@ -118,7 +118,7 @@ export function createSeen(edition: Edition): Seen {
     skews: new Map(),
     touchedAt: 0,
     refusals: [],
-    complaints: [],
+    failedCommands: [],
     typed: new Map(),
     learners: new Set(),
     written: new Map(),
@@ -127,7 +127,7 @@ export function createSeen(edition: Edition): Seen {
     wanted: new Map(),
     unprepared: new Map(),
     shortLived: [],
-    unitTroubles: new Map(),
+    unitErrors: new Map(),
     standIns: new Map(),
     flaws: [],
     slowWrite: null,
@@ -149,53 +149,62 @@ export function createSeen(edition: Edition): Seen {
 }
 
 /** The running etcd of a name on a machine; the newest one when the name says nothing. */
-export function memberOn({ running }: Seen, machine: string, name: string): Start | undefined {
+export function memberOn(
+  { running }: FactsBuilder,
+  machine: string,
+  name: string,
+): Start | undefined {
   const own = running.get(machine)
   if (own === undefined || own.length < 2) return own?.[0]
   return own.findLast(({ config }) => config.name === name) ?? own.at(-1)
 }
 
 /** Notes the end of an etcd, once. */
-export function endStart(seen: Seen, start: Start, end: End): void {
+export function endStart(builder: FactsBuilder, start: Start, end: End): void {
   start.end ??= end
   const { machine, lineage } = start
-  const others = (seen.running.get(machine) ?? []).filter((one) => one !== start)
-  seen.running.set(machine, others)
-  const known = seen.leaders.get(lineage)
+  const others = (builder.running.get(machine) ?? []).filter((one) => one !== start)
+  builder.running.set(machine, others)
+  const known = builder.leaders.get(lineage)
   if (known?.machine !== machine) return
-  seen.leaders.set(lineage, { ...known, at: end.at, seq: end.seq, machine: null })
+  builder.leaders.set(lineage, { ...known, at: end.at, seq: end.seq, machine: null })
 }
 
 /** Puts a member on the list of the cluster that a member tells of. */
 export function takeOn(
-  seen: Seen,
+  builder: FactsBuilder,
   { lineage, machine, id: ownId }: Start,
   fact: Fact,
   [id, url]: readonly [string, string],
 ): void {
   if (lineage === '') return
-  const list = seen.lists.get(lineage) ?? new Map<string, Listed>()
-  seen.lists.set(lineage, list)
+  const list = builder.lists.get(lineage) ?? new Map<string, Listed>()
+  builder.lists.set(lineage, list)
   const known = list.get(id)
   // A log that is read again tells all its changes again. Ids of 3.4 never return; names of 0.4 do,
   // and the leader is the first to know.
-  const isBack = seen.edition === '0.4' && seen.leaders.get(lineage)?.machine === machine
+  const isBack = builder.edition === '0.4' && builder.leaders.get(lineage)?.machine === machine
   if (known === undefined || (known.removed !== null && isBack)) {
     list.set(id, { ...fact, id, url, removed: null })
-  } else if (seen.edition === '0.4' && id === ownId && url !== '') known.url = url
+  } else if (builder.edition === '0.4' && id === ownId && url !== '') known.url = url
 }
 
 /** Takes a member off the list. A running one that an operator removes is to end. */
-export function takeOff(seen: Seen, id: string, { at, seq, machine }: Told, name: string): void {
-  const own = memberOn(seen, machine, name)
-  const listed = seen.lists.get(own?.lineage ?? '')?.get(id)
+export function takeOff(
+  builder: FactsBuilder,
+  id: string,
+  { at, seq, machine }: MachineFact,
+  name: string,
+): void {
+  const own = memberOn(builder, machine, name)
+  const listed = builder.lists.get(own?.lineage ?? '')?.get(id)
   if (own === undefined || listed === undefined || listed.removed !== null) return
-  if (seen.edition === '0.4' && seen.leaders.get(own.lineage)?.machine !== machine) return
+  if (builder.edition === '0.4' && builder.leaders.get(own.lineage)?.machine !== machine) return
   listed.removed = { at, seq, by: machine }
   if (own.config.traits.includes('forced')) return
-  for (const starts of seen.running.values()) {
+  for (const starts of builder.running.values()) {
     for (const start of starts) {
-      if (start.id === id && start.lineage === own.lineage) seen.toEnd.add(start)
+      if (start.id === id && start.lineage === own.lineage) builder.toEnd.add(start)
     }
   }
 }

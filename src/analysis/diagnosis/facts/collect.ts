@@ -5,23 +5,23 @@ import { isEtcd } from '../../../world/trace/is-etcd.ts'
 import {
   type EventOf,
   endStart,
+  type FactsBuilder,
   type Handler,
+  type MachineFact,
   memberOn,
-  type Seen,
-  type Told,
   takeOff,
   takeOn,
 } from './builder.ts'
-import type { Setting, Situation, Start } from './facts.ts'
+import type { DiagnosisContext, RunFacts, Start } from './facts.ts'
 import { observeClient } from './observe-clients.ts'
 import { noteCommand, observeCommand } from './observe-etcdctl.ts'
 import { ofOwnCluster } from './separate-cluster.ts'
 
 /** Takes an event into account. What happens at the discovery service is nobody's trouble. */
-export function observe(seen: Seen, { t: at, seq, machine, event }: Recorded): void {
+export function observe(builder: FactsBuilder, { t: at, seq, machine, event }: Recorded): void {
   const handler = HANDLERS[event.kind] as Handler<never> | undefined
   if (handler === undefined || machine?.startsWith('discovery') === true) return
-  handler(seen, ofOwnCluster(seen, event, machine ?? '') as never, {
+  handler(builder, ofOwnCluster(builder, event, machine ?? '') as never, {
     at,
     seq,
     machine: machine ?? '',
@@ -29,15 +29,17 @@ export function observe(seen: Seen, { t: at, seq, machine, event }: Recorded): v
 }
 
 /** The situation after the events that were seen; it changes with the next one. */
-export const situationAfter = (
-  seen: Seen,
-  setting: Setting,
+export const toRunFacts = (
+  builder: FactsBuilder,
+  context: DiagnosisContext,
   events: readonly Recorded[],
-): Situation => ({
-  ...seen,
-  ...setting,
+): RunFacts => ({
+  ...builder,
+  ...context,
   addresses:
-    seen.moved.size === 0 ? setting.addresses : new Map([...setting.addresses, ...seen.moved]),
+    builder.moved.size === 0
+      ? context.addresses
+      : new Map([...context.addresses, ...builder.moved]),
   events,
 })
 
@@ -53,86 +55,107 @@ const LINK_FAULTS: ReadonlySet<string> = new Set([
 const OTHER_FAULTS: ReadonlySet<string> = new Set(['discovery', 'host', 'firewall', 'slow-disk'])
 const ENDING: ReadonlySet<string> = new Set(['stop', 'reboot', 'crash'])
 
-function intervene(seen: Seen, does: Intervention, fact: Told): void {
-  if (!isUse(does)) seen.touchedAt = fact.at
-  if (does.kind === 'firewall' && does.action === 'open') seen.barred.clear()
-  if (does.kind === 'bug') seen.planted.push(does.name)
-  noteCommand(seen, does, fact)
-  noteDisk(seen, does, fact)
+function intervene(builder: FactsBuilder, does: Intervention, fact: MachineFact): void {
+  if (!isUse(does)) builder.touchedAt = fact.at
+  if (does.kind === 'firewall' && does.action === 'open') builder.barred.clear()
+  if (does.kind === 'bug') builder.planted.push(does.name)
+  noteCommand(builder, does, fact)
+  noteDisk(builder, does, fact)
   if (does.kind === 'start') {
-    seen.byHand.set(does.machine, [...(seen.byHand.get(does.machine) ?? []), does])
+    builder.byHand.set(does.machine, [...(builder.byHand.get(does.machine) ?? []), does])
   }
   if ((does.kind === 'boot' || does.kind === 'reboot') && does.change?.privateIpv4 !== undefined) {
     const { privateIpv4, publicIpv4 } = does.change
-    seen.moved.set(does.machine, [privateIpv4, ...(publicIpv4 === undefined ? [] : [publicIpv4])])
+    builder.moved.set(does.machine, [
+      privateIpv4,
+      ...(publicIpv4 === undefined ? [] : [publicIpv4]),
+    ])
   }
   const isKill = does.kind === 'kill' && isEtcd(does.program)
   if ((isKill || ENDING.has(does.kind)) && 'machine' in does && does.machine !== null) {
-    for (const start of seen.running.get(does.machine) ?? []) seen.toEnd.add(start)
+    for (const start of builder.running.get(does.machine) ?? []) builder.toEnd.add(start)
   }
   if (LINK_FAULTS.has(does.kind) || OTHER_FAULTS.has(does.kind)) {
     // One kind of fault each: the compiler cannot see it through the sets.
-    const fault = does as Situation['faults'][number]['does']
-    seen.faults = [...seen.faults, { at: fact.at, seq: fact.seq, does: fault }]
+    const fault = does as RunFacts['faults'][number]['does']
+    builder.faults = [...builder.faults, { at: fact.at, seq: fact.seq, does: fault }]
   }
   if (does.kind !== 'heal') return
   const { id } = does
-  keepFaults(seen, (fault) => (id === undefined ? !LINK_FAULTS.has(fault.kind) : fault.id !== id))
+  keepFaults(builder, (fault) =>
+    id === undefined ? !LINK_FAULTS.has(fault.kind) : fault.id !== id,
+  )
 }
 
-function keepFaults(seen: Seen, isKept: (fault: Situation['faults'][number]['does']) => boolean) {
-  seen.faults = seen.faults.filter(({ does }) => isKept(does))
-  seen.barred.clear()
+function keepFaults(
+  builder: FactsBuilder,
+  isKept: (fault: RunFacts['faults'][number]['does']) => boolean,
+) {
+  builder.faults = builder.faults.filter(({ does }) => isKept(does))
+  builder.barred.clear()
   // The next packet tells that a link works again, and there may be none.
-  if (!seen.faults.some(({ does }) => LINK_FAULTS.has(does.kind))) seen.cut.clear()
+  if (!builder.faults.some(({ does }) => LINK_FAULTS.has(does.kind))) builder.cut.clear()
 }
 
-function noteDisk(seen: Seen, does: Intervention, { at, seq }: Told): void {
-  if (does.kind === 'restore-disk') seen.odd.set(does.machine, { at, seq, of: does.of })
-  if (does.kind === 'damage-disk') seen.odd.set(does.machine, { at, seq, of: null })
-  if (does.kind === 'wipe') seen.odd.delete(does.machine)
-  if (does.kind === 'crash' && does.disk === 'wiped') seen.odd.delete(does.machine)
+function noteDisk(builder: FactsBuilder, does: Intervention, { at, seq }: MachineFact): void {
+  if (does.kind === 'restore-disk') builder.odd.set(does.machine, { at, seq, of: does.of })
+  if (does.kind === 'damage-disk') builder.odd.set(does.machine, { at, seq, of: null })
+  if (does.kind === 'wipe') builder.odd.delete(does.machine)
+  if (does.kind === 'crash' && does.disk === 'wiped') builder.odd.delete(does.machine)
 }
 
-function powerOff(seen: Seen, { at, seq, machine }: Told): void {
-  for (const start of [...(seen.running.get(machine) ?? [])]) {
-    endStart(seen, start, { at, seq, code: null, isMeant: true })
+function powerOff(builder: FactsBuilder, { at, seq, machine }: MachineFact): void {
+  for (const start of [...(builder.running.get(machine) ?? [])]) {
+    endStart(builder, start, { at, seq, code: null, isMeant: true })
   }
-  seen.byHand.delete(machine)
-  seen.down.set(machine, { at, seq, how: 'off' })
+  builder.byHand.delete(machine)
+  builder.down.set(machine, { at, seq, how: 'off' })
 }
 
-function configure(seen: Seen, config: EventOf<'etcd.configured'>, told: Told): void {
-  const { machine } = told
-  const process = seen.processes.get(seen.lastProcess.get(machine) ?? 0)
+function configure(
+  builder: FactsBuilder,
+  config: EventOf<'etcd.configured'>,
+  origin: MachineFact,
+): void {
+  const { machine } = origin
+  const process = builder.processes.get(builder.lastProcess.get(machine) ?? 0)
   const start: Start = {
-    ...told,
+    ...origin,
     config,
-    begun: process?.begun ?? told.seq,
+    begun: process?.begun ?? origin.seq,
     byHand: process?.byHand ?? null,
-    id: seen.edition === '0.4' ? config.name : config.onDisk,
+    id: builder.edition === '0.4' ? config.name : config.onDisk,
     lineage: '',
     founded: false,
     serving: null,
     end: null,
     words: '',
   }
-  seen.starts.push(start)
-  seen.running.set(machine, [...(seen.running.get(machine) ?? []), start])
+  builder.starts.push(start)
+  builder.running.set(machine, [...(builder.running.get(machine) ?? []), start])
   if (process !== undefined) process.start = start
 }
 
-function exit(seen: Seen, event: EventOf<'process.exited'>, { at, seq, machine }: Told): void {
-  const process = seen.processes.get(event.process)
+function exit(
+  builder: FactsBuilder,
+  event: EventOf<'process.exited'>,
+  { at, seq, machine }: MachineFact,
+): void {
+  const process = builder.processes.get(event.process)
   if (process === undefined) return
-  seen.processes.delete(event.process)
+  builder.processes.delete(event.process)
   const { start, byHand, voice } = process
   const { code, signal } = event
   if (start !== null) {
     start.words = voice.words
-    endStart(seen, start, { at, seq, code, isMeant: signal !== null || seen.toEnd.has(start) })
+    endStart(builder, start, {
+      at,
+      seq,
+      code,
+      isMeant: signal !== null || builder.toEnd.has(start),
+    })
   } else if (signal === null && code !== 0) {
-    seen.stillborn.push({ at, seq, machine, byHand, words: voice.words })
+    builder.startupFailures.push({ at, seq, machine, byHand, words: voice.words })
   }
 }
 
@@ -147,17 +170,21 @@ const PREFIX =
 const AWAKENING_US = seconds(5)
 const OVERLOADED = /failed to send out heartbeat on time|server is likely overloaded/
 
-function hear(seen: Seen, { source, text }: EventOf<'journal.line'>, told: Told): void {
-  const { machine, at, seq } = told
+function hear(
+  builder: FactsBuilder,
+  { source, text }: EventOf<'journal.line'>,
+  origin: MachineFact,
+): void {
+  const { machine, at, seq } = origin
   const refusal = /Failed to apply cloud-config: .*/.exec(text)?.[0]
   if (source === 'systemd' || refusal !== undefined) {
-    const known = seen.unitTroubles.get(machine) ?? []
+    const known = builder.unitErrors.get(machine) ?? []
     const said = refusal ?? text
     if (!/fail|refus|203|pecifier/i.test(said) || known.some((one) => one.text === said)) return
-    seen.unitTroubles.set(machine, [...known, { at, seq, text: said }])
+    builder.unitErrors.set(machine, [...known, { at, seq, text: said }])
     return
   }
-  const voice = seen.processes.get(seen.lastProcess.get(machine) ?? 0)?.voice
+  const voice = builder.processes.get(builder.lastProcess.get(machine) ?? 0)?.voice
   if (voice === undefined || !source.startsWith('etcd')) return
   const place = WEIGHTS.findIndex((pattern) => pattern.test(text))
   const weight = place < 0 ? 0 : WEIGHTS.length - place
@@ -166,58 +193,72 @@ function hear(seen: Seen, { source, text }: EventOf<'journal.line'>, told: Told)
     voice.words = text.replace(PREFIX, '')
   }
   // Whoever stood still finds everything late when it goes on.
-  const isAwake = at - (seen.resumed.get(machine) ?? Number.NEGATIVE_INFINITY) > AWAKENING_US
-  if (isAwake && !seen.overloaded.has(machine) && OVERLOADED.test(text)) {
-    seen.overloaded.set(machine, { at, seq })
+  const isAwake = at - (builder.resumed.get(machine) ?? Number.NEGATIVE_INFINITY) > AWAKENING_US
+  if (isAwake && !builder.overloaded.has(machine) && OVERLOADED.test(text)) {
+    builder.overloaded.set(machine, { at, seq })
   }
 }
 
-function begin(seen: Seen, event: EventOf<'process.started'>, told: Told): void {
-  const { machine, at, seq } = told
+function begin(
+  builder: FactsBuilder,
+  event: EventOf<'process.started'>,
+  origin: MachineFact,
+): void {
+  const { machine, at, seq } = origin
   const { process, program } = event
   if (!isEtcd(program)) {
-    const unit = seen.units.get(process)?.unit
-    if (unit === undefined || seen.standIns.has(machine)) return
-    seen.standIns.set(machine, { at, seq, unit, program })
+    const unit = builder.units.get(process)?.unit
+    if (unit === undefined || builder.standIns.has(machine)) return
+    builder.standIns.set(machine, { at, seq, unit, program })
     return
   }
-  const [byHand = null, ...others] = seen.byHand.get(machine) ?? []
-  seen.byHand.set(machine, others)
+  const [byHand = null, ...others] = builder.byHand.get(machine) ?? []
+  builder.byHand.set(machine, others)
   const voice = { words: '', weight: 0 }
-  const begun = seen.units.get(process)?.seq ?? seq
-  seen.processes.set(process, { begun, byHand, voice, start: null })
-  seen.lastProcess.set(machine, process)
+  const begun = builder.units.get(process)?.seq ?? seq
+  builder.processes.set(process, { begun, byHand, voice, start: null })
+  builder.lastProcess.set(machine, process)
 }
 
-function join(seen: Seen, lineage: string, { machine, at, seq }: Told, name: string): Start | null {
-  const own = memberOn(seen, machine, name)
+function join(
+  builder: FactsBuilder,
+  lineage: string,
+  { machine, at, seq }: MachineFact,
+  name: string,
+): Start | null {
+  const own = memberOn(builder, machine, name)
   if (own === undefined) return null
   own.lineage = lineage
-  if (seen.edition === '0.4') takeOn(seen, own, { at, seq }, [own.id, own.config.peerUrls[0] ?? ''])
+  if (builder.edition === '0.4')
+    takeOn(builder, own, { at, seq }, [own.id, own.config.peerUrls[0] ?? ''])
   return own
 }
 
-function lead(seen: Seen, event: EventOf<'raft.became-leader'>, { at, seq, machine }: Told): void {
-  adopt(seen, event, machine)
-  const elections = seen.leaders.get(event.lineage)?.elections ?? []
-  seen.leaders.set(event.lineage, { at, seq, machine, elections })
+function lead(
+  builder: FactsBuilder,
+  event: EventOf<'raft.became-leader'>,
+  { at, seq, machine }: MachineFact,
+): void {
+  adopt(builder, event, machine)
+  const elections = builder.leaders.get(event.lineage)?.elections ?? []
+  builder.leaders.set(event.lineage, { at, seq, machine, elections })
 }
 
 function stepDown(
-  seen: Seen,
+  builder: FactsBuilder,
   event: EventOf<'raft.became-follower' | 'raft.became-candidate'>,
-  { at, seq, machine }: Told,
+  { at, seq, machine }: MachineFact,
 ): void {
-  adopt(seen, event, machine)
+  adopt(builder, event, machine)
   const { lineage, kind } = event
-  const known = seen.leaders.get(lineage)
+  const known = builder.leaders.get(lineage)
   const elections = [
     ...(known?.elections ?? []),
     ...(kind === 'raft.became-candidate' ? [at] : []),
   ].slice(-20)
   if (known === undefined || known.machine === machine) {
-    seen.leaders.set(lineage, { at, seq, machine: null, elections })
-  } else seen.leaders.set(lineage, { ...known, elections })
+    builder.leaders.set(lineage, { at, seq, machine: null, elections })
+  } else builder.leaders.set(lineage, { ...known, elections })
 }
 
 interface OfCluster {
@@ -226,105 +267,107 @@ interface OfCluster {
 }
 
 /** Whatever a member tells of its cluster says which one that is. */
-function adopt(seen: Seen, { name, lineage }: OfCluster, machine: string): void {
-  const own = memberOn(seen, machine, name)
+function adopt(builder: FactsBuilder, { name, lineage }: OfCluster, machine: string): void {
+  const own = memberOn(builder, machine, name)
   if (own !== undefined && lineage !== '') own.lineage = lineage
 }
 
-const learn = (seen: Seen, event: OfCluster, { machine }: Told): void => adopt(seen, event, machine)
+const learn = (builder: FactsBuilder, event: OfCluster, { machine }: MachineFact): void =>
+  adopt(builder, event, machine)
 
 const HANDLERS: { readonly [K in TraceEvent['kind']]?: Handler<K> } = {
   ...observeClient,
   ...observeCommand,
-  'intervention.applied': (seen, { does }, told) => intervene(seen, does, told),
-  'fault.ended': (seen, { does }, { at }) => {
-    seen.touchedAt = at
+  'intervention.applied': (builder, { does }, origin) => intervene(builder, does, origin),
+  'fault.ended': (builder, { does }, { at }) => {
+    builder.touchedAt = at
     const text = JSON.stringify(does)
-    const place = seen.faults.findIndex((fault) => JSON.stringify(fault.does) === text)
+    const place = builder.faults.findIndex((fault) => JSON.stringify(fault.does) === text)
     let turn = -1
-    keepFaults(seen, () => {
+    keepFaults(builder, () => {
       turn += 1
       return turn !== place
     })
   },
-  'link.dropping': (seen, { from, to, reason }, { at, seq }) => {
-    if (reason === 'cut') seen.cut.set(`${from}>${to}`, { at, seq })
+  'link.dropping': (builder, { from, to, reason }, { at, seq }) => {
+    if (reason === 'cut') builder.cut.set(`${from}>${to}`, { at, seq })
   },
-  'dial.barred': (seen, { address, why }, { at, seq, machine }) => {
-    const known = seen.barred.get(machine) ?? new Map()
+  'dial.barred': (builder, { address, why }, { at, seq, machine }) => {
+    const known = builder.barred.get(machine) ?? new Map()
     if (!known.has(address))
-      seen.barred.set(machine, new Map([...known, [address, { at, seq, why }]]))
+      builder.barred.set(machine, new Map([...known, [address, { at, seq, why }]]))
   },
-  'link.delivering': (seen, { from, to }) => void seen.cut.delete(`${from}>${to}`),
-  'machine.crashed': (seen, { disk }, told) => {
-    powerOff(seen, told)
-    if (disk === 'wiped') seen.lostDisks.push(told)
+  'link.delivering': (builder, { from, to }) => void builder.cut.delete(`${from}>${to}`),
+  'machine.crashed': (builder, { disk }, origin) => {
+    powerOff(builder, origin)
+    if (disk === 'wiped') builder.lostDisks.push(origin)
   },
-  'machine.powered-off': (seen, _, told) => powerOff(seen, told),
-  'machine.wiped': (seen, _, told) => void seen.lostDisks.push(told),
-  'machine.paused': (seen, _, { at, seq, machine }) => {
-    seen.down.set(machine, { at, seq, how: 'paused' })
+  'machine.powered-off': (builder, _, origin) => powerOff(builder, origin),
+  'machine.wiped': (builder, _, origin) => void builder.lostDisks.push(origin),
+  'machine.paused': (builder, _, { at, seq, machine }) => {
+    builder.down.set(machine, { at, seq, how: 'paused' })
   },
-  'machine.resumed': (seen, _, { at, machine }) => {
-    seen.down.delete(machine)
-    seen.resumed.set(machine, at)
+  'machine.resumed': (builder, _, { at, machine }) => {
+    builder.down.delete(machine)
+    builder.resumed.set(machine, at)
   },
-  'machine.powered-on': (seen, _, { machine }) => void seen.down.delete(machine),
-  'clock.skewed': (seen, { byUs }, { at, seq, machine }) => {
-    seen.skews.set(machine, { at, seq, byUs: (seen.skews.get(machine)?.byUs ?? 0) + byUs })
+  'machine.powered-on': (builder, _, { machine }) => void builder.down.delete(machine),
+  'clock.skewed': (builder, { byUs }, { at, seq, machine }) => {
+    builder.skews.set(machine, { at, seq, byUs: (builder.skews.get(machine)?.byUs ?? 0) + byUs })
   },
-  'config.flawed': (seen, flaw, told) => void seen.flaws.push({ ...flaw, ...told }),
-  'config.applied': (seen, { format, units }, { at, seq, machine }) => {
-    if (format !== 'none') seen.unprepared.delete(machine)
-    if (units.some((unit) => unit.startsWith('etcd'))) seen.wanted.set(machine, { at, seq })
+  'config.flawed': (builder, flaw, origin) => void builder.flaws.push({ ...flaw, ...origin }),
+  'config.applied': (builder, { format, units }, { at, seq, machine }) => {
+    if (format !== 'none') builder.unprepared.delete(machine)
+    if (units.some((unit) => unit.startsWith('etcd'))) builder.wanted.set(machine, { at, seq })
   },
-  'config.rejected': (seen, _, { at, seq, machine }) => {
-    seen.unprepared.set(machine, { at, seq })
+  'config.rejected': (builder, _, { at, seq, machine }) => {
+    builder.unprepared.set(machine, { at, seq })
   },
-  'datasource.failed': (seen, _, { at, seq, machine }) => {
-    seen.unprepared.set(machine, { at, seq })
+  'datasource.failed': (builder, _, { at, seq, machine }) => {
+    builder.unprepared.set(machine, { at, seq })
   },
   'process.started': begin,
   'process.exited': exit,
-  'unit.started': (seen, { unit, process }, { seq }) => {
-    if (unit.startsWith('etcd')) seen.units.set(process, { unit, seq })
+  'unit.started': (builder, { unit, process }, { seq }) => {
+    if (unit.startsWith('etcd')) builder.units.set(process, { unit, seq })
   },
   'journal.line': hear,
   'etcd.configured': configure,
-  'server.listening': (seen, { name }, { at, machine }) => {
-    const own = memberOn(seen, machine, name)
+  'server.listening': (builder, { name }, { at, machine }) => {
+    const own = memberOn(builder, machine, name)
     if (own !== undefined) own.serving ??= at
   },
-  'standby.began': (seen, { name }, { at, machine }) => {
-    const own = memberOn(seen, machine, name)
+  'standby.began': (builder, { name }, { at, machine }) => {
+    const own = memberOn(builder, machine, name)
     if (own !== undefined) own.serving ??= at
   },
-  'discovery.refused': (seen, { reason }, { at, machine }) => {
-    const own = seen.running.get(machine)?.at(-1)
+  'discovery.refused': (builder, { reason }, { at, machine }) => {
+    const own = builder.running.get(machine)?.at(-1)
     // It stands by, or goes on as a proxy.
     if (reason === 'cluster-full' && own !== undefined) own.serving ??= at
   },
-  'cluster.founded': (seen, { lineage, name }, told) => {
-    const own = join(seen, lineage, told, name)
+  'cluster.founded': (builder, { lineage, name }, origin) => {
+    const own = join(builder, lineage, origin, name)
     if (own !== null) own.founded = true
   },
-  'cluster.bootstrapped': (seen, { lineage, name, id }, told) => {
-    const own = join(seen, lineage, told, name)
+  'cluster.bootstrapped': (builder, { lineage, name, id }, origin) => {
+    const own = join(builder, lineage, origin, name)
     if (own !== null) Object.assign(own, { id, founded: true })
   },
-  'cluster.lineage-learnt': (seen, { lineage, name }, told) => void join(seen, lineage, told, name),
-  'member.added': (seen, { name, member, peerUrl }, { at, seq, machine }) => {
-    const own = memberOn(seen, machine, name)
+  'cluster.lineage-learnt': (builder, { lineage, name }, origin) =>
+    void join(builder, lineage, origin, name),
+  'member.added': (builder, { name, member, peerUrl }, { at, seq, machine }) => {
+    const own = memberOn(builder, machine, name)
     if (own === undefined) return
-    takeOn(seen, own, { at, seq }, [member, peerUrl])
+    takeOn(builder, own, { at, seq }, [member, peerUrl])
     // Who joins is the last one that was added with its address: those before it have gone.
     if (own.config.begins === 'existing' && own.config.peerUrls.includes(peerUrl)) own.id = member
   },
-  'member.updated': (seen, { name, member, peerUrl }, { machine }) => {
-    const listed = seen.lists.get(memberOn(seen, machine, name)?.lineage ?? '')?.get(member)
+  'member.updated': (builder, { name, member, peerUrl }, { machine }) => {
+    const listed = builder.lists.get(memberOn(builder, machine, name)?.lineage ?? '')?.get(member)
     if (listed !== undefined) listed.url = peerUrl
   },
-  'member.removed': (seen, { name, member }, told) => takeOff(seen, member, told, name),
+  'member.removed': (builder, { name, member }, origin) => takeOff(builder, member, origin, name),
   'raft.appended': learn,
   'raft.became-leader': lead,
   'raft.became-follower': stepDown,

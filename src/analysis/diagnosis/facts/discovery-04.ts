@@ -43,7 +43,7 @@ interface Attempt {
   peers: readonly string[]
 }
 
-interface Onlooker {
+interface AttemptTracker {
   readonly attempts: Map<string, Attempt>
   /** Owner by address; the last one that registered it. */
   readonly owners: Map<string, string>
@@ -59,7 +59,7 @@ interface Onlooker {
 
 /** All refusals of a run in their order, each as an onlooker knows it at that moment. */
 export function refusedAttempts(events: readonly Recorded[]): readonly RefusedAttempt[] {
-  const onlooker: Onlooker = {
+  const tracker: AttemptTracker = {
     attempts: new Map(),
     owners: new Map(),
     founders: new Map(),
@@ -71,32 +71,32 @@ export function refusedAttempts(events: readonly Recorded[]): readonly RefusedAt
   const refused: RefusedAttempt[] = []
   for (const recorded of events) {
     const { machine, event } = recorded
-    lookAtWire(onlooker, recorded)
+    lookAtWire(tracker, recorded)
     if (machine === null) continue
-    lookAtCluster(onlooker, machine, recorded)
-    const attempt = lookAtAttempt(onlooker, machine, recorded)
+    lookAtCluster(tracker, machine, recorded)
+    const attempt = lookAtAttempt(tracker, machine, recorded)
     if (event.kind !== 'discovery.refused' || attempt === undefined) continue
-    refused.push(judge(onlooker, { machine, attempt, reason: event.reason }))
-    onlooker.attempts.delete(machine)
+    refused.push(judge(tracker, { machine, attempt, reason: event.reason }))
+    tracker.attempts.delete(machine)
   }
   return refused
 }
 
-function lookAtWire(onlooker: Onlooker, { event }: Recorded): void {
+function lookAtWire(tracker: AttemptTracker, { event }: Recorded): void {
   switch (event.kind) {
     case 'http.requested':
       if (event.method === 'PUT' && event.path.includes('/_state')) {
-        onlooker.creating.set(event.exchange, event.path)
+        tracker.creating.set(event.exchange, event.path)
       }
       return
     case 'http.answered':
-      onlooker.creating.delete(event.exchange)
+      tracker.creating.delete(event.exchange)
       return
     case 'http.failed': {
-      const path = onlooker.creating.get(event.exchange)
-      onlooker.creating.delete(event.exchange)
+      const path = tracker.creating.get(event.exchange)
+      tracker.creating.delete(event.exchange)
       // Only a failure after the request was on its way may hide that it was carried out.
-      if (path !== undefined && MAY_BE_DONE.has(event.failure)) onlooker.lost.push(path)
+      if (path !== undefined && MAY_BE_DONE.has(event.failure)) tracker.lost.push(path)
       return
     }
     default:
@@ -104,50 +104,50 @@ function lookAtWire(onlooker: Onlooker, { event }: Recorded): void {
   }
 }
 
-function lookAtCluster(onlooker: Onlooker, machine: string, { event }: Recorded): void {
+function lookAtCluster(tracker: AttemptTracker, machine: string, { event }: Recorded): void {
   switch (event.kind) {
     case 'discovery.state-created':
-      if (!onlooker.founders.has(event.token)) onlooker.founders.set(event.token, machine)
+      if (!tracker.founders.has(event.token)) tracker.founders.set(event.token, machine)
       return
     case 'cluster.founded':
     case 'cluster.join-accepted':
     case 'cluster.lineage-learnt':
-      onlooker.alive.add(machine)
+      tracker.alive.add(machine)
       if (event.token === null) return
-      noteMember(onlooker, event.token, machine)
-      if (event.kind === 'cluster.founded' && !onlooker.founders.has(event.token)) {
-        onlooker.founders.set(event.token, machine)
+      noteMember(tracker, event.token, machine)
+      if (event.kind === 'cluster.founded' && !tracker.founders.has(event.token)) {
+        tracker.founders.set(event.token, machine)
       }
       return
     case 'process.exited':
-      if (isEtcd(event.program)) onlooker.alive.delete(machine)
+      if (isEtcd(event.program)) tracker.alive.delete(machine)
       return
     case 'machine.powered-off':
     case 'machine.crashed':
-      onlooker.alive.delete(machine)
+      tracker.alive.delete(machine)
       return
     default:
       return
   }
 }
 
-function noteMember(onlooker: Onlooker, token: string, machine: string): void {
-  const members = onlooker.members.get(token) ?? new Set()
+function noteMember(tracker: AttemptTracker, token: string, machine: string): void {
+  const members = tracker.members.get(token) ?? new Set()
   members.add(machine)
-  onlooker.members.set(token, members)
+  tracker.members.set(token, members)
 }
 
 function lookAtAttempt(
-  onlooker: Onlooker,
+  tracker: AttemptTracker,
   machine: string,
   { event, seq }: Recorded,
 ): Attempt | undefined {
-  const attempt = onlooker.attempts.get(machine)
+  const attempt = tracker.attempts.get(machine)
   switch (event.kind) {
     case 'discovery.registered': {
-      onlooker.owners.set(addressOf(event.url), machine)
+      tracker.owners.set(addressOf(event.url), machine)
       const begun = { token: event.token, evidence: [seq], peers: [] }
-      onlooker.attempts.set(machine, begun)
+      tracker.attempts.set(machine, begun)
       return begun
     }
     case 'discovery.peers-listed':
@@ -174,28 +174,28 @@ interface Refused {
   readonly reason: RefusalReason
 }
 
-function judge(onlooker: Onlooker, { machine, attempt, reason }: Refused): RefusedAttempt {
+function judge(tracker: AttemptTracker, { machine, attempt, reason }: Refused): RefusedAttempt {
   const { token, peers, evidence } = attempt
-  const founder = onlooker.founders.get(token)
+  const founder = tracker.founders.get(token)
   return {
     machine,
     token,
     reason,
-    listed: peers.map((address) => listedPeer(onlooker, token, address)),
+    listed: peers.map((address) => listedPeer(tracker, token, address)),
     founder:
-      founder === undefined ? null : { machine: founder, isAlive: onlooker.alive.has(founder) },
-    isStateReplyLost: onlooker.lost.some((path) => path.includes(token)),
+      founder === undefined ? null : { machine: founder, isAlive: tracker.alive.has(founder) },
+    isStateReplyLost: tracker.lost.some((path) => path.includes(token)),
     evidence: [...evidence],
   }
 }
 
-function listedPeer(onlooker: Onlooker, token: string, address: string): ListedPeer {
-  const owner = onlooker.owners.get(address) ?? null
+function listedPeer(tracker: AttemptTracker, token: string, address: string): ListedPeer {
+  const owner = tracker.owners.get(address) ?? null
   return {
     address,
     owner,
-    wasMember: owner !== null && onlooker.members.get(token)?.has(owner) === true,
-    isAlive: owner !== null && onlooker.alive.has(owner),
+    wasMember: owner !== null && tracker.members.get(token)?.has(owner) === true,
+    isAlive: owner !== null && tracker.alive.has(owner),
   }
 }
 

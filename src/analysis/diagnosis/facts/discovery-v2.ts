@@ -3,7 +3,7 @@ import type { Recorded } from '../../../world/trace/event.ts'
 import { isEtcd } from '../../../world/trace/is-etcd.ts'
 
 /** A machine with etcd 3.4 that its token did not let in, as an onlooker knows it. */
-export interface SizedRefusal {
+export interface V2Refusal {
   readonly machine: string
   readonly token: string
   readonly reason: RefusalReason
@@ -22,11 +22,11 @@ interface Founder {
 }
 
 /** All refusals of sized discovery in a run, in their order; nothing of edition 0.4. */
-export function sizedRefusals(events: readonly Recorded[]): readonly SizedRefusal[] {
+export function v2Refusals(events: readonly Recorded[]): readonly V2Refusal[] {
   const unsized = new Set(events.filter(isAboutState).map(({ machine }) => machine))
   const alive = new Set<string>()
   const founders: Founder[] = []
-  const found: SizedRefusal[] = []
+  const found: V2Refusal[] = []
   for (const { machine, seq, event } of events) {
     if (machine === null) continue
     if (event.kind === 'server.listening') alive.add(machine)
@@ -60,5 +60,5 @@ function isEnd(event: Recorded['event']): boolean {
 }
 
 /** Whether the cluster of the token is gone, and the machine is no member of it that comes back. */
-export const isOfGoneCluster = ({ founders, isFounderAlive }: SizedRefusal): boolean =>
+export const isOfGoneCluster = ({ founders, isFounderAlive }: V2Refusal): boolean =>
   founders.length > 0 && !isFounderAlive

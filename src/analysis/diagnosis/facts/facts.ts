@@ -20,7 +20,7 @@ export interface DocumentMistake {
 }
 
 /** What the events of a run do not say of themselves. */
-export interface Setting {
+export interface DiagnosisContext {
   readonly edition: Edition
   /** By machine: all its addresses, the private one first, then the names that lead to it. */
   readonly addresses: ReadonlyMap<string, readonly string[]>
@@ -78,7 +78,7 @@ export interface End extends Fact {
 }
 
 /** An etcd that ended before it had read its settings. */
-export interface Stillborn extends Fact {
+export interface StartupFailure extends Fact {
   readonly machine: string
   readonly byHand: StartStep | null
   readonly words: string
@@ -93,7 +93,7 @@ export interface Listed extends Fact {
 }
 
 /** A client's request with its outcome. */
-export interface Asked extends Fact {
+export interface ClientRequest extends Fact {
   readonly id: string
   readonly via: string
   readonly method: string
@@ -107,7 +107,7 @@ export interface Asked extends Fact {
 }
 
 /** A command of etcdctl that failed; none with the same aim has succeeded since. */
-export interface Complaint extends Fact {
+export interface FailedCommand extends Fact {
   readonly id: string
   readonly via: string
   /** The words behind `etcdctl`. */
@@ -145,10 +145,10 @@ export interface Leadership extends Fact {
 }
 
 /** What is known of a run: one fold over its events. */
-export interface Situation extends Setting {
+export interface RunFacts extends DiagnosisContext {
   readonly events: readonly Recorded[]
   readonly starts: readonly Start[]
-  readonly stillborn: readonly Stillborn[]
+  readonly startupFailures: readonly StartupFailure[]
   /** By lineage, then by id. Removed places stay on it. */
   readonly lists: ReadonlyMap<string, ReadonlyMap<string, Listed>>
   readonly leaders: ReadonlyMap<string, Leadership>
@@ -164,8 +164,8 @@ export interface Situation extends Setting {
   /** When something other than a read or a write of keys was done from outside last. */
   readonly touchedAt: SimTime
   /** Refused calls, 404s without a page and refused changes of members, unless it went well later. */
-  readonly refusals: readonly Asked[]
-  readonly complaints: readonly Complaint[]
+  readonly refusals: readonly ClientRequest[]
+  readonly failedCommands: readonly FailedCommand[]
   /** Peer URLs of members that do not vote yet. */
   readonly learners: ReadonlySet<string>
   /** `v2 /a`: values of keys that clients have written, and by which API. */
@@ -180,7 +180,7 @@ export interface Situation extends Setting {
   readonly unprepared: ReadonlyMap<string, Fact>
   readonly shortLived: readonly ShortLived[]
   /** By machine: what systemd said about units that fail. */
-  readonly unitTroubles: ReadonlyMap<string, readonly (Fact & { readonly text: string })[]>
+  readonly unitErrors: ReadonlyMap<string, readonly (Fact & { readonly text: string })[]>
   readonly standIns: ReadonlyMap<string, StandIn>
   /** What `validate` knows of the user-data that a machine has applied. */
   readonly flaws: readonly (Fact & ConfigFlawed & { readonly machine: string })[]

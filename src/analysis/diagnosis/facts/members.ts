@@ -1,19 +1,19 @@
-import type { Listed, Setting, Situation, Start } from './facts.ts'
+import type { DiagnosisContext, Listed, RunFacts, Start } from './facts.ts'
 
 /** The start of the etcd that runs on a machine now; of several the newest. */
-export const runningOn = ({ starts }: Situation, machine: string): Start | undefined =>
+export const runningOn = ({ starts }: RunFacts, machine: string): Start | undefined =>
   starts.findLast((start) => start.machine === machine && start.end === null)
 
 /** The last etcd that was started on a machine. */
-export const lastOn = ({ starts }: Situation, machine: string): Start | undefined =>
+export const lastOn = ({ starts }: RunFacts, machine: string): Start | undefined =>
   starts.findLast((start) => start.machine === machine)
 
 /** Who is on a cluster's list now; nobody for an unknown one. */
-export const membersOf = ({ lists }: Situation, lineage: string): readonly Listed[] =>
+export const membersOf = ({ lists }: RunFacts, lineage: string): readonly Listed[] =>
   [...(lists.get(lineage)?.values() ?? [])].filter(({ removed }) => removed === null)
 
 /** The cluster in which most machines have served; of equal ones the first, empty without any. */
-export function mainLineage({ starts }: Situation): string {
+export function mainLineage({ starts }: RunFacts): string {
   const served = new Map<string, Set<string>>()
   for (const { lineage, machine, serving } of starts) {
     if (lineage === '' || serving === null) continue
@@ -24,7 +24,7 @@ export function mainLineage({ starts }: Situation): string {
 }
 
 /** Whether a cluster has ever had a leader: then somebody may have written to it. */
-export const hasFormed = ({ starts }: Situation, lineage: string): boolean =>
+export const hasFormed = ({ starts }: RunFacts, lineage: string): boolean =>
   starts.some((start) => start.lineage === lineage && start.serving !== null)
 
 /** `host:port` of a URL, or of what is that already. */
@@ -41,19 +41,19 @@ export const isLoopback = (url: string): boolean =>
   /^(?:127\.0\.0\.1|localhost|\[::1\]|0\.0\.0\.0)(?::|$)/.test(placeOf(url))
 
 /** The machine that a URL leads to; undefined for a loopback address and one that is nobody's. */
-export function ownerOf({ addresses }: Setting, url: string): string | undefined {
+export function ownerOf({ addresses }: DiagnosisContext, url: string): string | undefined {
   const host = hostOf(url)
   for (const [machine, own] of addresses) if (own.includes(host)) return machine
   return undefined
 }
 
 /** The address under which others reach a machine. */
-export const addressOf = ({ addresses }: Setting, machine: string): string =>
+export const addressOf = ({ addresses }: DiagnosisContext, machine: string): string =>
   addresses.get(machine)?.[0] ?? ''
 
 /** Peer URLs in `--initial-cluster`, in their order. */
 export const urlsIn = (cluster: string): readonly string[] =>
   cluster === '' ? [] : cluster.split(',').map((pair) => pair.slice(pair.indexOf('=') + 1))
 
-export const runningIn = ({ starts }: Situation, lineage: string): readonly Start[] =>
+export const runningIn = ({ starts }: RunFacts, lineage: string): readonly Start[] =>
   starts.filter((start) => start.lineage === lineage && start.end === null)

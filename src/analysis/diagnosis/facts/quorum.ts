@@ -1,5 +1,5 @@
 import { seconds } from '../../../base/time.ts'
-import type { Fact, Listed, Situation, Start } from './facts.ts'
+import type { Fact, Listed, RunFacts, Start } from './facts.ts'
 import { lastOn, membersOf, ownerOf } from './members.ts'
 import { isHeard } from './reachability.ts'
 
@@ -36,9 +36,9 @@ export interface Quorum {
  * Counts who of a cluster's members can agree: who runs with a listed id and reaches the others. It is counted
  * and not heard, as a leader of 0.4 never steps down.
  */
-export function quorumOf(situation: Situation, lineage: string): Quorum {
-  const { starts, down, cut, learners, edition } = situation
-  const members = membersOf(situation, lineage).filter(({ url }) => !learners.has(url))
+export function quorumOf(facts: RunFacts, lineage: string): Quorum {
+  const { starts, down, cut, learners, edition } = facts
+  const members = membersOf(facts, lineage).filter(({ url }) => !learners.has(url))
   const alive = starts.filter(
     (start) =>
       start.end === null &&
@@ -50,7 +50,7 @@ export function quorumOf(situation: Situation, lineage: string): Quorum {
   const lost = new Set(
     alive.filter((start) => {
       const listed = members.find(({ id }) => id === start.id)
-      return edition === '3.4' && listed !== undefined && !isHeard(situation, listed, start)
+      return edition === '3.4' && listed !== undefined && !isHeard(facts, listed, start)
     }),
   )
   const isCut = (a: Start, b: Start): boolean =>
@@ -64,14 +64,14 @@ export function quorumOf(situation: Situation, lineage: string): Quorum {
   const present = groups.reduce((a, b) => (b.length > a.length ? b : a), [])
   const missing = members
     .filter(({ id }) => !present.some((start) => start.id === id))
-    .map((listed) => missingOf(situation, lineage, listed))
+    .map((listed) => missingOf(facts, lineage, listed))
     .sort((a, b) => a.at - b.at || ((a.machine ?? '') < (b.machine ?? '') ? -1 : 1))
   return { needed: Math.floor(members.length / 2) + 1, members, present, missing }
 }
 
 /** Etcds of machines that were added, and that go on in a cluster of their own. */
 export const strangers = (
-  { starts }: Situation,
+  { starts }: RunFacts,
   { missing }: Pick<Quorum, 'missing'>,
 ): readonly Start[] =>
   starts.filter(
@@ -83,22 +83,22 @@ export const strangers = (
   )
 
 /** Former members of a cluster of 3.4, on whose machines no etcd runs any more. */
-export function removedFrom(situation: Situation, lineage: string): readonly Missing[] {
-  const { lists, starts, edition } = situation
+export function removedFrom(facts: RunFacts, lineage: string): readonly Missing[] {
+  const { lists, starts, edition } = facts
   if (edition !== '3.4') return []
   return [...(lists.get(lineage)?.values() ?? [])].flatMap((listed): readonly Missing[] => {
     const { removed, id } = listed
     const was = starts.findLast((start) => start.id === id && start.lineage === lineage)
-    if (removed === null || was === undefined || lastOn(situation, was.machine) !== was) return []
+    if (removed === null || was === undefined || lastOn(facts, was.machine) !== was) return []
     const { at, seq } = removed
     return was.end === null ? [] : [{ listed, machine: was.machine, at, seq, why: 'removed' }]
   })
 }
 
-function missingOf(situation: Situation, lineage: string, listed: Listed): Missing {
-  const { starts, down, cut, lostDisks } = situation
+function missingOf(facts: RunFacts, lineage: string, listed: Listed): Missing {
+  const { starts, down, cut, lostDisks } = facts
   const was = starts.findLast((start) => start.id === listed.id && start.lineage === lineage)
-  const machine = was?.machine ?? ownerOf(situation, listed.url)
+  const machine = was?.machine ?? ownerOf(facts, listed.url)
   const because = (why: Missing['why'], { at, seq }: Fact): Missing => {
     return { listed, machine, at, seq, why }
   }

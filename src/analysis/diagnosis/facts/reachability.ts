@@ -1,5 +1,5 @@
 import { seconds } from '../../../base/time.ts'
-import type { Asked, Fact, Listed, Situation, Start } from './facts.ts'
+import type { ClientRequest, Fact, Listed, RunFacts, Start } from './facts.ts'
 import { hostOf, isLoopback, membersOf, ownerOf, placeOf, portOf, runningOn } from './members.ts'
 
 /** Whether only its own machine reaches what listens there. */
@@ -7,7 +7,7 @@ export const isHidden = (place: string): boolean => /^(?:127\.0\.0\.1|localhost)
 
 /** Whether another machine reaches a member at the address on the list. */
 export function isFound(
-  { addresses }: Situation,
+  { addresses }: RunFacts,
   { url }: Pick<Listed, 'url'>,
   { machine, config }: Start,
 ): boolean {
@@ -17,24 +17,24 @@ export function isFound(
 }
 
 /** The same where other machines are in its cluster; alone it only has to listen there. */
-export function isHeard(situation: Situation, listed: Pick<Listed, 'url'>, start: Start): boolean {
+export function isHeard(facts: RunFacts, listed: Pick<Listed, 'url'>, start: Start): boolean {
   const { machine, lineage, config } = start
-  const others = situation.starts.some((one) => one.lineage === lineage && one.machine !== machine)
-  if (others) return isFound(situation, listed, start)
+  const others = facts.starts.some((one) => one.lineage === lineage && one.machine !== machine)
+  if (others) return isFound(facts, listed, start)
   return config.peerListen.some((place) => portOf(place) === portOf(listed.url))
 }
 
 /** A firewall keeps two members from each other in one direction: it works, and their journals are full of it. */
 export function barredIn(
-  situation: Situation,
+  facts: RunFacts,
   lineage: string,
 ): readonly (Fact & { readonly machine: string; readonly to: string })[] {
   const isServing = (machine: string): boolean =>
-    (runningOn(situation, machine)?.serving ?? null) !== null
-  return membersOf(situation, lineage).flatMap(({ url }) =>
-    [...situation.barred].flatMap(([machine, places]) => {
+    (runningOn(facts, machine)?.serving ?? null) !== null
+  return membersOf(facts, lineage).flatMap(({ url }) =>
+    [...facts.barred].flatMap(([machine, places]) => {
       const bar = places.get(placeOf(url))
-      const to = ownerOf(situation, url)
+      const to = ownerOf(facts, url)
       if (bar?.why !== 'firewall' || to === undefined) return []
       if (!isServing(machine) || !isServing(to)) return []
       return [{ at: bar.at, seq: bar.seq, machine, to }]
@@ -43,7 +43,7 @@ export function barredIn(
 }
 
 /** It was too late for its cluster and passes requests on, and no member of it runs any more. */
-export function isProxyOfNobody({ edition, starts, now, down }: Situation, start: Start): boolean {
+export function isProxyOfNobody({ edition, starts, now, down }: RunFacts, start: Start): boolean {
   const { end, serving, lineage, config, machine } = start
   const isProxy = serving !== null && lineage === '' && config.discovery !== ''
   if (edition !== '3.4' || !isProxy || end !== null || down.has(machine)) return false
@@ -59,8 +59,8 @@ export function isProxyOfNobody({ edition, starts, now, down }: Situation, start
  * leader, and that one may be out of reach.
  */
 export function barredPlace(
-  { barred, edition }: Situation,
-  { via, url }: Asked,
+  { barred, edition }: RunFacts,
+  { via, url }: ClientRequest,
 ): string | undefined {
   const places = [...(barred.get(via)?.keys() ?? [])]
   const place = placeOf(url)

@@ -1,4 +1,4 @@
-import type { Fact, Situation, Start } from './facts.ts'
+import type { Fact, RunFacts, Start } from './facts.ts'
 import { membersOf } from './members.ts'
 
 /** A member that has founded its old cluster once more. */
@@ -13,8 +13,8 @@ export interface FoundedAgain {
 }
 
 /** Members that lost their disks and were started as at first, while nobody told them that they are known. */
-export function foundedAgain(situation: Situation): readonly FoundedAgain[] {
-  const { starts, lostDisks } = situation
+export function foundedAgain(facts: RunFacts): readonly FoundedAgain[] {
+  const { starts, lostDisks } = facts
   if (lostDisks.length === 0) return []
   return starts.flatMap((start): readonly FoundedAgain[] => {
     const { machine, at, lineage, founded } = start
@@ -26,7 +26,7 @@ export function foundedAgain(situation: Situation): readonly FoundedAgain[] {
       one.end === null &&
       !lostDisks.some((lost) => lost.machine === one.machine) &&
       starts.some((first) => first.machine === one.machine && first.at < disk.at)
-    const isAlone = membersOf(situation, lineage).length < 2
+    const isAlone = membersOf(facts, lineage).length < 2
     const witness = isAlone
       ? undefined
       : starts

@@ -1,4 +1,4 @@
-import type { Asked, Complaint, Fact, Situation } from './facts.ts'
+import type { ClientRequest, Fact, FailedCommand, RunFacts } from './facts.ts'
 import { mainLineage, membersOf, ownerOf, placeOf, portOf, runningOn } from './members.ts'
 import { quorumOf } from './quorum.ts'
 import { isHidden } from './reachability.ts'
@@ -7,38 +7,38 @@ import { isHidden } from './reachability.ts'
 export const SILENCE = /context deadline exceeded/
 
 /** A command as it was typed, cut short. */
-export const commandOf = ({ args }: Pick<Complaint, 'args'>): string => {
+export const commandOf = ({ args }: Pick<FailedCommand, 'args'>): string => {
   const text = args.join(' ')
   return `etcdctl ${text.length > 40 ? `${text.slice(0, 39)}…` : text}`
 }
 
 /** Complaints that say what is wrong, each with the machine that was asked. */
 export const rejected = (
-  situation: Situation,
-): readonly (Fact & { readonly machine: string; readonly complaint: Complaint })[] =>
-  situation.complaints
+  facts: RunFacts,
+): readonly (Fact & { readonly machine: string; readonly command: FailedCommand })[] =>
+  facts.failedCommands
     .filter(({ output }) => !SILENCE.test(output))
-    .map((complaint) => {
-      const { at, seq, endpoints, via } = complaint
-      return { at, seq, machine: ownerOf(situation, endpoints[0] ?? '') ?? via, complaint }
+    .map((command) => {
+      const { at, seq, endpoints, via } = command
+      return { at, seq, machine: ownerOf(facts, endpoints[0] ?? '') ?? via, command }
     })
 
 /** Commands to which nobody answered, as the machine that was asked does not listen there. */
-export const deafened = (situation: Situation): readonly Asked[] =>
-  situation.complaints.flatMap((complaint): readonly Asked[] => {
-    const { at, seq, id, via, output, endpoints } = complaint
+export const deafened = (facts: RunFacts): readonly ClientRequest[] =>
+  facts.failedCommands.flatMap((command): readonly ClientRequest[] => {
+    const { at, seq, id, via, output, endpoints } = command
     const [url = ''] = endpoints
-    const machine = ownerOf(situation, url) ?? via
-    const start = runningOn(situation, machine)
+    const machine = ownerOf(facts, url) ?? via
+    const start = runningOn(facts, machine)
     const isOpen = start?.config.clientListen.some(
       (place) => portOf(place) === portOf(url) && (via === machine || !isHidden(place)),
     )
-    const isBarred = situation.barred.get(via)?.has(placeOf(url)) === true
+    const isBarred = facts.barred.get(via)?.has(placeOf(url)) === true
     if (SILENCE.test(output) && isBarred) {
       const answer = { status: null, failure: 'dial-timeout', body: '' }
       return [{ at, seq, id, via, method: 'GET', url, sent: '', ...answer }]
     }
-    const isKnown = situation.starts.some((one) => one.machine === machine)
+    const isKnown = facts.starts.some((one) => one.machine === machine)
     if (!SILENCE.test(output) || isOpen === true) return []
     if (start === undefined && isKnown) return []
     const answer = { status: null, failure: 'refused', body: '' }
@@ -46,24 +46,24 @@ export const deafened = (situation: Situation): readonly Asked[] =>
   })
 
 /** The peer URL that somebody wanted to add to the list; undefined for other requests. */
-export const newcomerIn = ({ method, url, sent }: Asked): string | undefined =>
+export const newcomerIn = ({ method, url, sent }: ClientRequest): string | undefined =>
   method === 'POST' && /\/v2\/members$/.test(url) ? /"(http[^"]+)"/.exec(sent)?.[1] : undefined
 
 /** The id of the member, or its machine as `$m2`, that somebody wanted to take off the list. */
-export const leaverIn = ({ method, url }: Asked): string | undefined =>
+export const leaverIn = ({ method, url }: ClientRequest): string | undefined =>
   method === 'DELETE' ? /\/v2\/members\/([^/]+)$/.exec(url)?.[1] : undefined
 
 /** The machine that a cluster with a majority did not let in or out, although nothing has changed since. */
-export function refusedChange(situation: Situation, asked: Asked): string | undefined {
+export function refusedChange(facts: RunFacts, asked: ClientRequest): string | undefined {
   const url = newcomerIn(asked)
-  const lineage = mainLineage(situation)
-  const { present, needed } = quorumOf(situation, lineage)
+  const lineage = mainLineage(facts)
+  const { present, needed } = quorumOf(facts, lineage)
   const leaver = leaverIn(asked)
   if (leaver !== undefined && present.length >= needed) {
-    const listed = membersOf(situation, lineage).find(({ id }) => id === leaver)
-    return leaver.startsWith('$') ? leaver.slice(1) : ownerOf(situation, listed?.url ?? '')
+    const listed = membersOf(facts, lineage).find(({ id }) => id === leaver)
+    return leaver.startsWith('$') ? leaver.slice(1) : ownerOf(facts, listed?.url ?? '')
   }
-  const isIn = membersOf(situation, lineage).some((listed) => listed.url === url)
+  const isIn = membersOf(facts, lineage).some((listed) => listed.url === url)
   if (url === undefined || isIn || present.length < needed) return undefined
-  return ownerOf(situation, url) ?? asked.via
+  return ownerOf(facts, url) ?? asked.via
 }

@@ -1,6 +1,6 @@
 import type { TraceEvent } from '../../../world/trace/event.ts'
-import { memberOn, type Seen } from './builder.ts'
-import type { Situation, Start } from './facts.ts'
+import { type FactsBuilder, memberOn } from './builder.ts'
+import type { RunFacts, Start } from './facts.ts'
 
 /** Whether two tokens were meant to be one: they differ in up to four digits, side by side. */
 export const isAlmost = (one: string, other: string): boolean => {
@@ -19,7 +19,7 @@ export const tokenOf = (url: string): string => /([^/]*)\/*$/.exec(url)?.[1] ?? 
 const WITHOUT_TOKEN = /_(?:NO_DISCOVERY|NO_SETTINGS|OTHER_ETCD|BOTH_ETCDS|UNKNOWN_KEY|WRONG_TYPE)$/
 
 /** Members that were to be in a cluster with others, and have founded one of their own. */
-export function strayed({ starts, flaws }: Situation): readonly Start[] {
+export function strayed({ starts, flaws }: RunFacts): readonly Start[] {
   const founders = starts.filter(({ founded, end }) => founded && end === null)
   const running = starts.filter(({ lineage, end }) => lineage !== '' && end === null)
   const isEachAlone = new Set(running.map(({ lineage }) => lineage)).size === running.length
@@ -55,18 +55,23 @@ export function strayed({ starts, flaws }: Situation): readonly Start[] {
  * Whoever founds a cluster of one with the settings of another machine, such as none, has its cluster's id, too, and
  * nothing else in common with it: its cluster gets a name of its own.
  */
-export function ofOwnCluster(seen: Seen, event: TraceEvent, machine: string): TraceEvent {
+export function ofOwnCluster(
+  builder: FactsBuilder,
+  event: TraceEvent,
+  machine: string,
+): TraceEvent {
   if (!('lineage' in event)) return event
   const { lineage } = event
   const isOther = (start: Start): boolean =>
     start.founded && start.lineage === lineage && start.machine !== machine
   if (event.kind === 'cluster.bootstrapped' && event.members.length === 1) {
     // Whoever is forced to go on alone goes on with the cluster that it was in.
-    const isForced = memberOn(seen, machine, event.name)?.config.traits.includes('forced') === true
-    if (!isForced && seen.starts.some(isOther)) {
-      seen.alone.set(`${machine} ${lineage}`, `${lineage} ${machine}`)
+    const isForced =
+      memberOn(builder, machine, event.name)?.config.traits.includes('forced') === true
+    if (!isForced && builder.starts.some(isOther)) {
+      builder.alone.set(`${machine} ${lineage}`, `${lineage} ${machine}`)
     }
   }
-  const own = seen.alone.size === 0 ? undefined : seen.alone.get(`${machine} ${lineage}`)
+  const own = builder.alone.size === 0 ? undefined : builder.alone.get(`${machine} ${lineage}`)
   return own === undefined ? event : { ...event, lineage: own }
 }

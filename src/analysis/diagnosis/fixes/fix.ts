@@ -1,29 +1,29 @@
 import { type Micros, seconds } from '../../../base/time.ts'
 import type { MemberChange } from '../../../etcd/client/member-change.ts'
 import type { Intervention } from '../../../world/runtime/action.ts'
-import type { Listed, Situation, Start, StartStep } from '../facts/facts.ts'
+import type { Listed, RunFacts, Start, StartStep } from '../facts/facts.ts'
 import { addressOf, hostOf, membersOf, ownerOf, portOf, runningOn } from '../facts/members.ts'
 import { quorumOf } from '../facts/quorum.ts'
 
 /** One move of a cure, at its time after the first one. */
-export interface Move {
+export interface FixStep {
   readonly afterUs: number
   readonly does: Intervention
 }
 
 /** A remedy as data: it can be tried. */
-export type Cure =
+export type Fix =
   /** On the cluster as it stands. */
   | {
       readonly kind: 'now'
-      readonly moves: readonly Move[]
+      readonly moves: readonly FixStep[]
       /** How long it may take at most after the last move; a minute when left out. */
-      readonly patienceUs?: Micros
+      readonly timeoutUs?: Micros
     }
   /** What should have been done before the cause; it is tried a second before it. */
-  | { readonly kind: 'earlier'; readonly moves: readonly Move[] }
+  | { readonly kind: 'earlier'; readonly moves: readonly FixStep[] }
   /** Machines made anew with other settings. */
-  | { readonly kind: 'anew'; readonly changes: readonly Change[] }
+  | { readonly kind: 'rebuild'; readonly changes: readonly Change[] }
 
 /** One setting in place of another. */
 export type Change =
@@ -42,7 +42,7 @@ export type Change =
       readonly put: string
     }
   /** The user-data as they were meant: with the mistakes mended that `validate` finds. */
-  | { readonly kind: 'mended'; readonly machine: string }
+  | { readonly kind: 'autofix'; readonly machine: string }
   /** A discovery service in a story without one. */
   | { readonly kind: 'service'; readonly url: string; readonly size: number }
   /** Each token wants another number of machines. */
@@ -74,7 +74,7 @@ export const FRESH_TOKEN = 'c0ffee00c0ffee00c0ffee00c0ffee00'
 
 /** Gives these machines another token instead of theirs. */
 export const withToken = (
-  { starts }: Situation,
+  { starts }: RunFacts,
   machines: readonly string[],
   token = FRESH_TOKEN,
 ): readonly Change[] =>
@@ -91,7 +91,7 @@ export const withToken = (
 /** Moves in a row, each group two seconds after the one before. */
 export const inTurn = (
   groups: readonly (readonly Intervention[])[],
-): Extract<Cure, { readonly kind: 'now' }> => ({
+): Extract<Fix, { readonly kind: 'now' }> => ({
   kind: 'now',
   moves: groups.flatMap((some, turn) => some.map((does) => ({ afterUs: turn * seconds(2), does }))),
 })
@@ -133,17 +133,17 @@ function asStep({ machine, config }: Start): StartStep {
 }
 
 /** The peer URL under which others find a machine. */
-const peerUrlOf = (situation: Situation, { machine, config }: Start): string => {
+const peerUrlOf = (facts: RunFacts, { machine, config }: Start): string => {
   const [url = ''] = config.peerUrls
-  const isOwn = ownerOf(situation, url) === machine
-  return isOwn ? url : `http://${addressOf(situation, machine)}:${portOf(url)}`
+  const isOwn = ownerOf(facts, url) === machine
+  return isOwn ? url : `http://${addressOf(facts, machine)}:${portOf(url)}`
 }
 
 /** Founders made anew as one cluster: with one list, in which each stands as it gives itself out. */
 export function foundTogether(
-  situation: Situation,
+  facts: RunFacts,
   founders: readonly Start[],
-): { readonly list: string; readonly cure: Cure } {
+): { readonly list: string; readonly fix: Fix } {
   const pairs = new Map(
     founders.flatMap(({ config }) =>
       config.cluster.split(',').map((pair): readonly [string, string] => {
@@ -152,56 +152,48 @@ export function foundTogether(
       }),
     ),
   )
-  for (const start of founders) pairs.set(start.config.name, peerUrlOf(situation, start))
+  for (const start of founders) pairs.set(start.config.name, peerUrlOf(facts, start))
   const list = [...pairs].map((pair) => pair.join('=')).join(',')
   const changes = founders.map((start): Change => {
     const flags = {
       'initial-cluster-token': 'one',
       'initial-cluster': list,
-      'initial-advertise-peer-urls': peerUrlOf(situation, start),
+      'initial-advertise-peer-urls': peerUrlOf(facts, start),
     }
     return { kind: 'flags', machine: start.machine, from: 0, flags }
   })
-  return { list, cure: { kind: 'anew', changes } }
+  return { list, fix: { kind: 'rebuild', changes } }
 }
 
 /** `name=url` of all members of a cluster with some more, as `member add` prints it. */
-export function clusterText(
-  situation: Situation,
-  lineage: string,
-  ...more: readonly Start[]
-): string {
+export function clusterText(facts: RunFacts, lineage: string, ...more: readonly Start[]): string {
   const own = more.flatMap(({ config }) => config.peerUrls)
-  const pairs = membersOf(situation, lineage)
+  const pairs = membersOf(facts, lineage)
     .filter(({ url }) => !own.includes(url))
     .map(({ id, url }) => {
       // Of two with one id, one has the disk of the other.
-      const all = situation.starts.filter((start) => start.id === id)
-      const owner = all.findLast(({ machine }) => machine === ownerOf(situation, url)) ?? all.at(-1)
-      return `${owner?.config.name ?? ownerOf(situation, url) ?? id}=${url}`
+      const all = facts.starts.filter((start) => start.id === id)
+      const owner = all.findLast(({ machine }) => machine === ownerOf(facts, url)) ?? all.at(-1)
+      return `${owner?.config.name ?? ownerOf(facts, url) ?? id}=${url}`
     })
   return [...pairs, ...more.map(({ config }) => `${config.name}=${config.peerUrls[0]}`)].join(',')
 }
 
 /** A change of the list, asked for on a member that runs, by the API that every etcd 3.4 has. */
-export function memberMove(
-  situation: Situation,
-  lineage: string,
-  change: MemberChange,
-): Intervention {
-  const members = membersOf(situation, lineage)
+export function memberMove(facts: RunFacts, lineage: string, change: MemberChange): Intervention {
+  const members = membersOf(facts, lineage)
   const isAsked = (start: Start | undefined): start is Start =>
     start !== undefined &&
     start.machine !== change.member &&
-    runningOn(situation, start.machine) === start
+    runningOn(facts, start.machine) === start
   const running = members.map(({ id }) =>
-    situation.starts.findLast((start) => start.id === id && start.end === null),
+    facts.starts.findLast((start) => start.id === id && start.end === null),
   )
   const asked = running.find(isAsked) ?? running.find((start) => start !== undefined)
   return {
     kind: 'etcdctl',
     id: `cure:${change.kind}-${change.member}`,
-    via: asked?.machine ?? situation.starts[0]?.machine ?? '',
+    via: asked?.machine ?? facts.starts[0]?.machine ?? '',
     args: wordsOf(members, change),
     input: '',
     endpoints: asked?.config.clientUrls.slice(0, 1) ?? [],
@@ -223,22 +215,22 @@ function wordsOf(members: readonly Listed[], change: MemberChange): readonly str
 type Standing = 'as-itself' | 'anew' | 'not-at-all'
 
 /** Takes a machine off the list, puts it on again, and starts it with an empty disk as a newcomer. */
-export function joinAfresh(
-  situation: Situation,
+export function rejoinEmpty(
+  facts: RunFacts,
   lineage: string,
   start: Start,
   standing: Standing,
   before: readonly Start[] = [],
-): Extract<Cure, { readonly kind: 'now' }> {
+): Extract<Fix, { readonly kind: 'now' }> {
   const { machine, config } = start
   const { peerUrls } = config
-  const hosts = situation.addresses.get(machine) ?? []
-  const isOff = situation.down.get(machine)?.how === 'off'
+  const hosts = facts.addresses.get(machine) ?? []
+  const isOff = facts.down.get(machine)?.how === 'off'
   // Nobody new is taken while one whose disk is lost stands on the list.
-  const { present, missing, needed } = quorumOf(situation, lineage)
+  const { present, missing, needed } = quorumOf(facts, lineage)
   const lost = missing.filter((one) => one.why === 'disk-lost' && one.machine !== machine)
   const striking = present.length < needed || standing === 'anew' ? [] : lost
-  const list = clusterText(situation, lineage, ...before, start)
+  const list = clusterText(facts, lineage, ...before, start)
     .split(',')
     .filter((pair) => !striking.some(({ listed }) => pair.endsWith(`=${listed.url}`)))
   const flags = {
@@ -247,15 +239,15 @@ export function joinAfresh(
     'force-new-cluster': null,
     discovery: null,
   }
-  const remove = memberMove(situation, lineage, { kind: 'remove', member: machine, hosts })
-  const add = memberMove(situation, lineage, { kind: 'add', member: machine, peerUrls })
+  const remove = memberMove(facts, lineage, { kind: 'remove', member: machine, hosts })
+  const add = memberMove(facts, lineage, { kind: 'add', member: machine, peerUrls })
   return inTurn([
-    ...(runningOn(situation, machine) === undefined ? [] : [[stopEtcd(start)]]),
+    ...(runningOn(facts, machine) === undefined ? [] : [[stopEtcd(start)]]),
     [{ kind: 'wipe', machine }, ...(isOff ? [{ kind: 'boot', machine } as const] : [])],
     ...(standing === 'as-itself' ? [[remove]] : []),
     ...striking.map((one) => {
       const own = { member: one.machine ?? one.listed.id, hosts: [hostOf(one.listed.url)] }
-      return [memberMove(situation, lineage, { kind: 'remove', ...own })]
+      return [memberMove(facts, lineage, { kind: 'remove', ...own })]
     }),
     ...(standing === 'anew' ? [] : [[add]]),
     [startAgain(start, flags)],
@@ -263,12 +255,12 @@ export function joinAfresh(
 }
 
 /** Flags by which an etcd is reached from everywhere on a port. */
-export const clientFlags = (situation: Situation, machine: string, port = '2379'): Flags => ({
+export const clientFlags = (facts: RunFacts, machine: string, port = '2379'): Flags => ({
   'listen-client-urls': `http://0.0.0.0:${port}`,
-  'advertise-client-urls': `http://${addressOf(situation, machine)}:${port}`,
+  'advertise-client-urls': `http://${addressOf(facts, machine)}:${port}`,
 })
 
-export const inData = (machine: string, find: string, put: string): Change => ({
+export const userDataChange = (machine: string, find: string, put: string): Change => ({
   kind: 'user-data',
   machine,
   find,

@@ -1,15 +1,15 @@
 import { seconds } from '../../../base/time.ts'
 import type { Intervention } from '../../../world/runtime/action.ts'
-import type { Complaint, Situation } from '../facts/facts.ts'
+import type { FailedCommand, RunFacts } from '../facts/facts.ts'
 import type { Finding } from '../finding.ts'
-import { type Flags, type Move, startAgain, stopEtcd } from './fix.ts'
+import { type FixStep, type Flags, startAgain, stopEtcd } from './fix.ts'
 
 /** What is said of a command that was refused. */
-export type CommandFinding = Pick<Finding, 'name' | 'sentence' | 'remedy' | 'cures'>
+export type CommandFinding = Pick<Finding, 'name' | 'sentence' | 'remedy' | 'fixes'>
 
 /** The same command with other words; the trial looks for its answer. */
 export const retyped = (
-  { id, via, endpoints }: Complaint,
+  { id, via, endpoints }: FailedCommand,
   args: readonly string[],
   as = `again-${id}`,
 ): Extract<Intervention, { readonly kind: 'etcdctl' }> => ({
@@ -23,7 +23,7 @@ export const retyped = (
 })
 
 /** Starts all members again with other flags: a leader takes its time to hand over before it ends. */
-export function restarting({ starts }: Situation, flags: Flags): readonly Move[] {
+export function restarting({ starts }: RunFacts, flags: Flags): readonly FixStep[] {
   const members = starts.filter(({ end }) => end === null)
   return [
     ...members.map((start) => ({ afterUs: 0, does: stopEtcd(start) })),

@@ -1,7 +1,7 @@
 import { seconds } from '../../../base/time.ts'
-import type { Asked, Situation } from '../facts/facts.ts'
+import type { ClientRequest, RunFacts } from '../facts/facts.ts'
 import { placeOf } from '../facts/members.ts'
-import { type Cure, inTurn } from './fix.ts'
+import { type Fix, inTurn } from './fix.ts'
 
 /** What a body like `value=1` is called. */
 export const FORM = [['Content-Type', 'application/x-www-form-urlencoded']] as const
@@ -9,15 +9,19 @@ export const FORM = [['Content-Type', 'application/x-www-form-urlencoded']] as c
 const METHODS = ['GET', 'PUT', 'POST', 'DELETE'] as const
 
 /** Asks the same at another client URL; the trial looks for its answer. */
-export function elsewhere(situation: Situation, asked: Asked, clientUrl: string): readonly Cure[] {
+export function elsewhere(
+  facts: RunFacts,
+  asked: ClientRequest,
+  clientUrl: string,
+): readonly Fix[] {
   const { id, via, method, url, sent } = asked
   const again = `cure:again-${id}`
-  const typed = situation.complaints.find((one) => one.id === id)
+  const typed = facts.failedCommands.find((one) => one.id === id)
   if (typed !== undefined) {
     const args = typed.args.filter((arg) => !arg.startsWith('--endpoints='))
     const endpoints = [clientUrl]
-    const command = { kind: 'etcdctl', id: again, via, args, input: '', endpoints } as const
-    return [inTurn([[{ ...command, limitUs: null }]])]
+    const action = { kind: 'etcdctl', id: again, via, args, input: '', endpoints } as const
+    return [inTurn([[{ ...action, limitUs: null }]])]
   }
   const known = METHODS.find((one) => one === method)
   if (known === undefined) return []

@@ -1,35 +1,35 @@
 import { sayNames } from '../../../base/text/name-list.ts'
 import { seconds } from '../../../base/time.ts'
 import type { MemberChange } from '../../../etcd/client/member-change.ts'
-import type { Listed, Situation, Start } from '../facts/facts.ts'
+import type { Listed, RunFacts, Start } from '../facts/facts.ts'
 import { addressOf, hasFormed, hostOf, membersOf, portOf } from '../facts/members.ts'
 import { isFound, isHidden } from '../facts/reachability.ts'
 import type { Finding } from '../finding.ts'
 import {
   clusterText,
+  type FixStep,
   foundTogether,
   inTurn,
-  joinAfresh,
-  type Move,
   memberMove,
+  rejoinEmpty,
   startAgain,
   stopEtcd,
 } from './fix.ts'
 
 /** Whether a cluster's list has one of the peer URLs that a start gives out. */
-export const isListed = (situation: Situation, lineage: string, { config }: Start): boolean =>
-  membersOf(situation, lineage).some(({ url }) => config.peerUrls.includes(url))
+export const isListed = (facts: RunFacts, lineage: string, { config }: Start): boolean =>
+  membersOf(facts, lineage).some(({ url }) => config.peerUrls.includes(url))
 
 /** Moves by which machines join a cluster with empty disks, one after the other; for each its own. */
 export function joinInTurn(
-  situation: Situation,
+  facts: RunFacts,
   lineage: string,
   starts: readonly Start[],
-): readonly (readonly Move[])[] {
+): readonly (readonly FixStep[])[] {
   let after = 0
   return starts.map((start, place) => {
-    const standing = isListed(situation, lineage, start) ? 'anew' : 'not-at-all'
-    const join = joinAfresh(situation, lineage, start, standing, starts.slice(0, place))
+    const standing = isListed(facts, lineage, start) ? 'anew' : 'not-at-all'
+    const join = rejoinEmpty(facts, lineage, start, standing, starts.slice(0, place))
     const moves = join.moves.map((move) => ({ ...move, afterUs: move.afterUs + after }))
     // A leader takes no further member until all have been connected for five seconds.
     after = (moves.at(-1)?.afterUs ?? 0) + seconds(7)
@@ -41,7 +41,7 @@ type Update = Extract<MemberChange, { readonly kind: 'update' }>
 
 /** Mends a list where it has another address for one of these, and gives the changes that do so. */
 function updatesOf(
-  { addresses }: Situation,
+  { addresses }: RunFacts,
   list: Map<string, Listed>,
   starts: readonly Start[],
 ): readonly Update[] {
@@ -64,16 +64,16 @@ function updatesOf(
  * another address for one of them, that place is mended first.
  */
 export function joinFormed(
-  situation: Situation,
+  facts: RunFacts,
   lineage: string,
   apart: readonly Start[],
-): Pick<Finding, 'remedy' | 'cures'> {
-  const list = new Map(situation.lists.get(lineage))
-  const updates = updatesOf(situation, list, apart)
-  const mended = { ...situation, lists: new Map([...situation.lists, [lineage, list]]) }
-  const asking = inTurn(updates.map((change) => [memberMove(situation, lineage, change)])).moves
+): Pick<Finding, 'remedy' | 'fixes'> {
+  const list = new Map(facts.lists.get(lineage))
+  const updates = updatesOf(facts, list, apart)
+  const corrected = { ...facts, lists: new Map([...facts.lists, [lineage, list]]) }
+  const asking = inTurn(updates.map((change) => [memberMove(facts, lineage, change)])).moves
   const after = seconds(2 * updates.length)
-  const joins = joinInTurn(mended, lineage, apart).flat()
+  const joins = joinInTurn(corrected, lineage, apart).flat()
   const moves = [...asking, ...joins.map((one) => ({ ...one, afterUs: one.afterUs + after }))]
   const names = sayNames(apart.map(({ machine }) => machine))
   const [directory, them] =
@@ -85,16 +85,16 @@ export function joinFormed(
     ...updates.map(({ member, peerUrls }) => {
       return `"member update" the place of ${member} to ${peerUrls.join(',')}, then`
     }),
-    `stop ${names}, empty ${directory} (${places}), and start ${them} with --initial-cluster-state=existing and --initial-cluster=${clusterText(mended, lineage, ...apart)}.`,
+    `stop ${names}, empty ${directory} (${places}), and start ${them} with --initial-cluster-state=existing and --initial-cluster=${clusterText(corrected, lineage, ...apart)}.`,
   ].join(' ')
-  const others = sayNames(membersServing(situation, lineage))
+  const others = sayNames(membersServing(facts, lineage))
   return {
     remedy: `${text.replace(/^s/, 'S')} The cluster of ${others} keeps its keys.`,
-    cures: [{ kind: 'now', moves }],
+    fixes: [{ kind: 'now', moves }],
   }
 }
 
-const membersServing = ({ starts }: Situation, lineage: string): readonly string[] => [
+const membersServing = ({ starts }: RunFacts, lineage: string): readonly string[] => [
   ...new Set(
     starts.filter((one) => one.lineage === lineage && one.end === null).map((one) => one.machine),
   ),
@@ -102,30 +102,30 @@ const membersServing = ({ starts }: Situation, lineage: string): readonly string
 
 /** One member goes on alone with what it has, and the others join it with empty disks. */
 export function beginWithOne(
-  situation: Situation,
+  facts: RunFacts,
   survivor: Start,
   others: readonly Start[],
-): Pick<Finding, 'remedy' | 'cures'> {
+): Pick<Finding, 'remedy' | 'fixes'> {
   const { machine, lineage, id, config } = survivor
   const running = others.filter(({ end }) => end === null)
   const names = sayNames([survivor, ...running].map((one) => one.machine))
-  if (!hasFormed(situation, lineage)) {
-    const { list, cure } = foundTogether(situation, [survivor, ...others])
+  if (!hasFormed(facts, lineage)) {
+    const { list, fix } = foundTogether(facts, [survivor, ...others])
     return {
       remedy: `The cluster has never had a leader, so nothing is lost: stop ${names}, empty their data directories, and start all with addresses that lead to them: --initial-cluster=${list}.`,
-      cures: [cure],
+      fixes: [fix],
     }
   }
-  const listed = membersOf(situation, lineage).find((one) => one.id === id)
-  const own = addressOf(situation, machine)
-  const isMoved = listed !== undefined && !isFound(situation, listed, survivor)
+  const listed = membersOf(facts, lineage).find((one) => one.id === id)
+  const own = addressOf(facts, machine)
+  const isMoved = listed !== undefined && !isFound(facts, listed, survivor)
   const port = portOf(config.peerListen[0] ?? '')
   const listen = config.peerListen.every(isHidden)
     ? { 'listen-peer-urls': `http://0.0.0.0:${port}` }
     : {}
   const url = isMoved ? `http://${own}:${port}` : (listed?.url ?? '')
   const place = { at: survivor.at, seq: survivor.seq, id, url, removed: null }
-  const alone = { ...situation, lists: new Map([[lineage, new Map([[id, place]])]]) }
+  const alone = { ...facts, lists: new Map([[lineage, new Map([[id, place]])]]) }
   const hosts = [own, hostOf(listed?.url ?? '')]
   const update: MemberChange = { kind: 'update', member: machine, hosts, peerUrls: [url] }
   const forced = inTurn([
@@ -139,7 +139,7 @@ export function beginWithOne(
   const moved = isMoved ? `, "member update" it to ${url},` : ','
   return {
     remedy: `Stop ${names}, start ${running.length === 0 ? 'it' : machine} once with --force-new-cluster${moved} and then add the others one by one with empty disks.`,
-    cures: [
+    fixes: [
       {
         kind: 'now',
         moves: [...forced, ...joins.map((one) => ({ ...one, afterUs: one.afterUs + begun }))],

@@ -1,21 +1,21 @@
-import type { Situation, Start } from '../facts/facts.ts'
+import type { RunFacts, Start } from '../facts/facts.ts'
 import { addressOf } from '../facts/members.ts'
 import type { Finding } from '../finding.ts'
 import { clusterText, inTurn, startAgain, withFlags } from './fix.ts'
 
 /** Starts the etcd of a machine that is on the list and has never come, as another member was started. */
 export function startNewcomer(
-  situation: Situation,
+  facts: RunFacts,
   lineage: string,
   survivor: Start,
   { url, machine }: { readonly url: string; readonly machine: string },
-): Pick<Finding, 'remedy' | 'cures'> {
-  const host = addressOf(situation, machine)
+): Pick<Finding, 'remedy' | 'fixes'> {
+  const host = addressOf(facts, machine)
   const pattern = startAgain(survivor, { 'initial-cluster-state': 'existing' })
   const flags = {
     name: machine,
     'data-dir': `${machine}.etcd`,
-    'initial-cluster': clusterText(situation, lineage),
+    'initial-cluster': clusterText(facts, lineage),
     'listen-peer-urls': url,
     'initial-advertise-peer-urls': url,
     'listen-client-urls': `http://${host}:2379`,
@@ -23,6 +23,6 @@ export function startNewcomer(
   }
   return {
     remedy: `Start an etcd on ${machine} that listens on exactly ${url}, with --initial-cluster-state=existing. Another address: "member update", afterwards.`,
-    cures: pattern.kind === 'start' ? [inTurn([[withFlags({ ...pattern, machine }, flags)]])] : [],
+    fixes: pattern.kind === 'start' ? [inTurn([[withFlags({ ...pattern, machine }, flags)]])] : [],
   }
 }

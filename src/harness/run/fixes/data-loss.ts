@@ -1,4 +1,4 @@
-import { createSeen } from '../../../analysis/diagnosis/facts/builder.ts'
+import { createFactsBuilder } from '../../../analysis/diagnosis/facts/builder.ts'
 import { observe } from '../../../analysis/diagnosis/facts/collect.ts'
 import type { PlacedMember } from '../../../world/runtime/view.ts'
 import type { Simulation } from '../simulation.ts'
@@ -10,9 +10,9 @@ const TELLING: ReadonlySet<string> = new Set([
 
 /** Keys that clients have written and were told of, deleted ones included: `v2 /a`, `v3 /a`. */
 function writtenIn(simulation: Simulation): readonly string[] {
-  const seen = createSeen(simulation.scenario.edition)
-  for (const event of simulation.happened(TELLING)) observe(seen, event)
-  return [...seen.written.keys()]
+  const builder = createFactsBuilder(simulation.scenario.edition)
+  for (const event of simulation.happened(TELLING)) observe(builder, event)
+  return [...builder.written.keys()]
 }
 
 function isHeldBy({ view }: PlacedMember, key: string): boolean {

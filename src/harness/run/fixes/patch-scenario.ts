@@ -1,7 +1,7 @@
 import {
   type Change,
+  type FixStep,
   FRESH_TOKEN,
-  type Move,
   withFlags,
 } from '../../../analysis/diagnosis/fixes/fix.ts'
 import { ms, seconds } from '../../../base/time.ts'
@@ -47,7 +47,7 @@ export function changed(scenario: Scenario, change: Change): Scenario {
       )
       return withToken({ ...scenario, machines, steps }, Object.values(change.flags).join(' '))
     }
-    case 'mended': {
+    case 'autofix': {
       const machines = scenario.machines.map((machine) =>
         machine.name !== change.machine || machine.userData === null
           ? machine
@@ -87,7 +87,7 @@ function replaceIndented(
 }
 
 /** Makes the machines anew whose settings are others than they were, one after the other. */
-export function rebuilding(before: Scenario, after: Scenario): readonly Move[] {
+export function rebuilding(before: Scenario, after: Scenario): readonly FixStep[] {
   const startOf = ({ steps }: Scenario, machine: string) =>
     steps
       .flatMap(({ does }) => does)
@@ -103,7 +103,7 @@ export function rebuilding(before: Scenario, after: Scenario): readonly Move[] {
     ...anew.map(({ name: machine }) => {
       return { afterUs: 0, does: { kind: 'crash', machine, disk: 'wiped' } as const }
     }),
-    ...anew.flatMap(({ name: machine, userData }, place): readonly Move[] => {
+    ...anew.flatMap(({ name: machine, userData }, place): readonly FixStep[] => {
       const afterUs = seconds(1 + place)
       const start = startOf(after, machine)
       const change = userData === null ? {} : { change: { userData } }

@@ -57,11 +57,11 @@ export function writeThrough(machine: string): Probe {
       // Without the v2 API nothing can be written: then it must have caught up.
       if (status === 404) return own !== undefined && own.commitIndex === leader?.commitIndex
       if (own === undefined || own.leader === '') return false
-      const told = own.members.find(({ name }) => name === own.name)?.clientUrl ?? ''
-      if (!told.startsWith('http')) return false
+      const advertised = own.members.find(({ name }) => name === own.name)?.clientUrl ?? ''
+      if (!advertised.startsWith('http')) return false
       // What it gives out may be an address that it had once: every second question goes to its own.
       const ip = fork.machines().find(({ name }) => name === machine)?.ip ?? ''
-      const endpoint = asked % 2 === 0 ? told : told.replace(/\/\/[^/:]+/, `//${ip}`)
+      const endpoint = asked % 2 === 0 ? advertised : advertised.replace(/\/\/[^/:]+/, `//${ip}`)
       asked += 1
       const request = putRequest({ endpoint, key: '/cure', value: '1', timeoutUs: seconds(5) })
       fork.apply({ kind: 'request', id, via: machine, ...request })

@@ -1,7 +1,7 @@
 import { newcomerIn } from '../../../analysis/diagnosis/facts/rejected-requests.ts'
 import type { Explained } from '../../../analysis/diagnosis/finding.ts'
-import type { Cure, Move } from '../../../analysis/diagnosis/fixes/fix.ts'
-import { type Symptom, sayAt } from '../../../analysis/diagnosis/symptom.ts'
+import type { Fix, FixStep } from '../../../analysis/diagnosis/fixes/fix.ts'
+import { formatTime, type Symptom } from '../../../analysis/diagnosis/symptom.ts'
 import { type Micros, ms, type SimTime, seconds } from '../../../base/time.ts'
 import { classifyUserData } from '../../../machine/cloudinit/user-data.ts'
 import type { Intervention } from '../../../world/runtime/action.ts'
@@ -12,14 +12,14 @@ import { changed, rebuilding } from './patch-scenario.ts'
 import { Answers, added, askAgain, type Probe, writeThrough } from './probe.ts'
 
 /** What came of a cure. */
-export type Trial =
-  /** `mended` is the copy on which it worked. */
-  | { readonly kind: 'works'; readonly afterUs: number; readonly mended: Simulation }
+export type Verification =
+  /** `fixed` is the copy on which it worked. */
+  | { readonly kind: 'works'; readonly afterUs: number; readonly fixed: Simulation }
   /** Writes work again, but a key that was there is gone. */
   | {
       readonly kind: 'loses-keys'
       readonly afterUs: number
-      readonly mended: Simulation
+      readonly fixed: Simulation
       readonly key: string
     }
   | { readonly kind: 'works-from-the-start' }
@@ -31,48 +31,52 @@ export type Trial =
   | { readonly kind: 'untried' }
 
 /** Longer than the units' pause of ten seconds and an election after it. */
-const PATIENCE_US = seconds(60)
+const TIMEOUT_US = seconds(60)
 const PAUSE_US = ms(500)
 /** A calm cluster handles some hundred in a second. */
-const MOST_EVENTS = 200_000
+const MAX_EVENTS = 200_000
 
 /**
  * Tries the cures of a cause one after the other, each on a copy of its own, until one works. One that loses keys
  * counts only when no other does.
  */
-export function tryCures(
+export function verifyFixes(
   simulation: Simulation,
   { cause, follows }: Pick<Explained, 'cause' | 'follows'>,
-): Trial {
-  let last: Trial = { kind: 'untried' }
+): Verification {
+  let last: Verification = { kind: 'untried' }
   const probes = () => probesFor(simulation, follows, cause.machine)
   if (probes().length === 0) return last
-  for (const cure of cause.cures) {
-    const trial = tryCure(simulation, cure, { at: cause.at, probes })
-    if (trial.kind === 'loses-keys') last = trial
-    else if (trial.kind === 'fails') last = last.kind === 'loses-keys' ? last : trial
-    else if (trial.kind !== 'untried') return trial
+  for (const fix of cause.fixes) {
+    const verification = verifyFix(simulation, fix, { at: cause.at, probes })
+    if (verification.kind === 'loses-keys') last = verification
+    else if (verification.kind === 'fails') last = last.kind === 'loses-keys' ? last : verification
+    else if (verification.kind !== 'untried') return verification
   }
   return last
 }
 
-interface Trying {
+interface VerificationTarget {
   /** Time of the cause. */
   readonly at: SimTime
   /** Made anew for each copy: they remember what they asked. */
   readonly probes: () => readonly Probe[]
 }
 
-function tryCure(simulation: Simulation, cure: Cure, { at, probes }: Trying): Trial {
-  switch (cure.kind) {
+function verifyFix(
+  simulation: Simulation,
+  fix: Fix,
+  { at, probes }: VerificationTarget,
+): Verification {
+  switch (fix.kind) {
     case 'now':
-      return tryNow(simulation, cure.moves, probes(), cure.patienceUs)
+      return verifyOnFork(simulation, fix.moves, probes(), fix.timeoutUs)
     case 'earlier': {
-      const isHelp = isHelpfulBefore(simulation, { at, probes }, cure.moves)
+      const isHelp = isHelpfulBefore(simulation, { at, probes }, fix.moves)
       return isHelp ? { kind: 'too-late', before: at } : { kind: 'fails', how: 'nothing helps' }
     }
-    case 'anew':
-      return tryAnew(simulation, cure, probes)
+    case 'rebuild':
+      return verifyByRebuilding(simulation, fix, probes)
   }
 }
 
@@ -86,13 +90,13 @@ function probesFor(
     one.kind === 'refused' && newcomerIn(one.asked) !== undefined ? [added(one.machine)] : [],
   )
   const calls = follows.flatMap((one) => {
-    if (one.kind === 'rejected') return [{ id: one.complaint.id, body: one.complaint.output }]
+    if (one.kind === 'rejected') return [{ id: one.command.id, body: one.command.output }]
     if (one.kind !== 'refused' || newcomerIn(one.asked) !== undefined) return []
     const { id, status, body } = one.asked
     return [{ id, body: status === null ? null : body }]
   })
-  const hurt = follows.filter(({ kind }) => !/^(?:refused|rejected|short-lived)$/.test(kind))
-  const machines = new Set(hurt.map((one) => (one.machine === '' ? machine : one.machine)))
+  const affected = follows.filter(({ kind }) => !/^(?:refused|rejected|short-lived)$/.test(kind))
+  const machines = new Set(affected.map((one) => (one.machine === '' ? machine : one.machine)))
   return [
     ...newcomers,
     ...[...machines].map(writeThrough),
@@ -101,12 +105,12 @@ function probesFor(
 }
 
 /** On a copy of the run as it stands: works when all probes are answered. */
-function tryNow(
+function verifyOnFork(
   simulation: Simulation,
-  moves: readonly Move[],
+  moves: readonly FixStep[],
   probes: readonly Probe[],
-  patienceUs: Micros = PATIENCE_US,
-): Trial {
+  timeoutUs: Micros = TIMEOUT_US,
+): Verification {
   const fork = simulation.fork()
   const begin = fork.now
   const before = fork.events
@@ -114,8 +118,8 @@ function tryNow(
   const lastMove = moves.at(-1)?.afterUs ?? 0
   const open = new Set(probes)
   const answers = new Answers(fork)
-  for (let round = 1; round * PAUSE_US <= patienceUs + lastMove; round += 1) {
-    const maxEvents = MOST_EVENTS - (fork.events - before)
+  for (let round = 1; round * PAUSE_US <= timeoutUs + lastMove; round += 1) {
+    const maxEvents = MAX_EVENTS - (fork.events - before)
     const until = Math.max(fork.now, begin + round * PAUSE_US)
     if (maxEvents <= 0 || fork.runUntil(until, { maxEvents }).kind === 'budget-spent') {
       return { kind: 'fails', how: 'the cluster does not come to rest' }
@@ -123,7 +127,7 @@ function tryNow(
     if (round * PAUSE_US <= lastMove) continue
     for (const probe of open) if (probe.succeeds(fork, answers)) open.delete(probe)
     if (open.size > 0) continue
-    const done = { afterUs: round * PAUSE_US, mended: fork }
+    const done = { afterUs: round * PAUSE_US, fixed: fork }
     const key = moves.length === 0 ? undefined : lostKey(simulation, fork)
     return key === undefined ? { kind: 'works', ...done } : { kind: 'loses-keys', ...done, key }
   }
@@ -151,8 +155,8 @@ function byUnit({ scenario }: Simulation, does: Intervention): Intervention {
 /** The same moves a second before the cause, and then everything as it came. */
 function isHelpfulBefore(
   { scenario, options }: Simulation,
-  { at, probes }: Trying,
-  moves: readonly Move[],
+  { at, probes }: VerificationTarget,
+  moves: readonly FixStep[],
 ): boolean {
   const begin = at - seconds(1)
   if (begin <= 0) return false
@@ -160,18 +164,18 @@ function isHelpfulBefore(
   again.runUntil(begin)
   for (const { afterUs, does } of moves) again.plan(begin + afterUs, byUnit(again, does))
   again.runUntil(Math.max(scenario.endsAt, begin))
-  return tryNow(again, [], probes()).kind === 'works'
+  return verifyOnFork(again, [], probes()).kind === 'works'
 }
 
 /**
  * The machines that the change is about are made anew, now: with empty disks and their new settings. Where that
  * fails, the whole run is made once more with them.
  */
-function tryAnew(
+function verifyByRebuilding(
   simulation: Simulation,
-  { changes }: Extract<Cure, { readonly kind: 'anew' }>,
-  probes: Trying['probes'],
-): Trial {
+  { changes }: Extract<Fix, { readonly kind: 'rebuild' }>,
+  probes: VerificationTarget['probes'],
+): Verification {
   const { scenario, options } = simulation
   const other = changes.reduce(changed, scenario)
   const moves = rebuilding(scenario, other)
@@ -181,32 +185,35 @@ function tryAnew(
   const isOfAll =
     isSameWorld && changes.every((change) => change.kind !== 'flags' || change.from === 0)
   if (isOfAll) {
-    const rebuilt = tryNow(simulation, moves, probes())
+    const rebuilt = verifyOnFork(simulation, moves, probes())
     if (/^(?:works|loses-keys|waits)$/.test(rebuilt.kind)) return rebuilt
   }
   const again = Simulation.start(other, options)
-  const { kind } = again.runUntil(scenario.endsAt, { maxEvents: MOST_EVENTS })
+  const { kind } = again.runUntil(scenario.endsAt, { maxEvents: MAX_EVENTS })
   if (kind === 'budget-spent') return { kind: 'fails', how: 'the cluster does not come to rest' }
-  const written = tryNow(again, [], probes())
+  const written = verifyOnFork(again, [], probes())
   return written.kind === 'works' ? { kind: 'works-from-the-start' } : written
 }
 
 /** What came of a cure, in a few words; null when it was not tried. */
-export function sayTrial(trial: Trial, follows: readonly Symptom[]): string | null {
+export function formatVerification(
+  verification: Verification,
+  follows: readonly Symptom[],
+): string | null {
   const isCommand = follows.every(({ kind }) => kind === 'rejected')
-  switch (trial.kind) {
+  switch (verification.kind) {
     case 'works':
-      return `tried: ${isCommand ? 'the command succeeds' : 'writes work again'} after ${(trial.afterUs / 1e6).toFixed(1)} s`
+      return `tried: ${isCommand ? 'the command succeeds' : 'writes work again'} after ${(verification.afterUs / 1e6).toFixed(1)} s`
     case 'loses-keys':
-      return `tried: writes work again after ${(trial.afterUs / 1e6).toFixed(1)} s, and ${trial.key} is gone`
+      return `tried: writes work again after ${(verification.afterUs / 1e6).toFixed(1)} s, and ${verification.key} is gone`
     case 'works-from-the-start':
       return 'tried: the same run goes well with it'
     case 'too-late':
-      return `comes too late now; before ${sayAt(trial.before)} it would have helped`
+      return `comes too late now; before ${formatTime(verification.before)} it would have helped`
     case 'waits':
       return 'tried: etcd runs with it, and waits for more machines to register under its token'
     case 'fails':
-      return `tried in vain: ${trial.how}`
+      return `tried in vain: ${verification.how}`
     case 'untried':
       return null
   }

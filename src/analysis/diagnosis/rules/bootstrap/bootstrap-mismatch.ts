@@ -1,5 +1,5 @@
 import { sayNames } from '../../../../base/text/name-list.ts'
-import type { Situation, Start } from '../../facts/facts.ts'
+import type { RunFacts, Start } from '../../facts/facts.ts'
 import { hostOf, isLoopback, mainLineage, placeOf, urlsIn } from '../../facts/members.ts'
 import type { Finding, Suspect } from '../../finding.ts'
 import { foundTogether } from '../../fixes/fix.ts'
@@ -17,14 +17,14 @@ const isNamedBy = (one: Start, other: Start): boolean =>
   )
 
 /** Founders that name each other and do not agree on the whole list or on `--initial-cluster-token`. */
-export const rivalFounders: Suspect = (situation, symptoms) => {
-  const founders = situation.starts.filter(
+export const bootstrapMismatch: Suspect = (facts, symptoms) => {
+  const founders = facts.starts.filter(
     ({ founded, end, config }) =>
       founded && end === null && config.discovery === '' && !config.peerUrls.every(isLoopback),
   )
-  const told = new Set<Start>()
+  const reported = new Set<Start>()
   return founders.flatMap((first): readonly Finding[] => {
-    if (told.has(first)) return []
+    if (reported.has(first)) return []
     const all = founders.filter(
       (one) => one === first || (isNamedBy(one, first) && isNamedBy(first, one)),
     )
@@ -34,8 +34,8 @@ export const rivalFounders: Suspect = (situation, symptoms) => {
       .sort((a, b) => b.length - a.length)
     const [most, least] = [groups[0]?.[0], groups.at(-1)?.[0]]
     if (lineages.length < 2 || most === undefined || least === undefined) return []
-    for (const one of all) told.add(one)
-    return [disagreement(situation, symptoms, { all, most, least })]
+    for (const one of all) reported.add(one)
+    return [disagreement(facts, symptoms, { all, most, least })]
   })
 }
 
@@ -46,11 +46,7 @@ interface Founders {
   readonly least: Start
 }
 
-function disagreement(
-  situation: Situation,
-  symptoms: readonly Symptom[],
-  founders: Founders,
-): Finding {
+function disagreement(facts: RunFacts, symptoms: readonly Symptom[], founders: Founders): Finding {
   const { all, most, least } = founders
   const names = sayNames(all.map(({ machine }) => machine))
   const lineages = new Set(all.map(({ lineage }) => lineage))
@@ -63,8 +59,8 @@ function disagreement(
     sentence:
       most.config.cluster === least.config.cluster
         ? `${names} were started with the same members and different --initial-cluster-token: their clusters have different ids, and each drops what the other sends.`
-        : `${names} were started with different lists, so that they have founded ${lineages.size} clusters in place of one: --initial-cluster ${sayDifference(founders)}.`,
-    ...uniting(situation, all),
+        : `${names} were started with different lists, so that they have founded ${lineages.size} clusters in place of one: --initial-cluster ${formatDifference(founders)}.`,
+    ...uniting(facts, all),
     explains: symptoms.filter(
       (one) =>
         // A call that is refused has a reason of its own.
@@ -77,20 +73,20 @@ function disagreement(
 }
 
 /** Where some of them are a cluster already, it has keys: then the others join it. */
-function uniting(situation: Situation, all: readonly Start[]): Pick<Finding, 'remedy' | 'cures'> {
-  const main = mainLineage(situation)
+function uniting(facts: RunFacts, all: readonly Start[]): Pick<Finding, 'remedy' | 'fixes'> {
+  const main = mainLineage(facts)
   const formed = all.filter(({ lineage }) => lineage === main)
   const apart = all.filter(({ lineage }) => lineage !== main)
-  if (formed.length > 0 && apart.length > 0) return joinFormed(situation, main, apart)
-  const { list, cure } = foundTogether(situation, all)
+  if (formed.length > 0 && apart.length > 0) return joinFormed(facts, main, apart)
+  const { list, fix } = foundTogether(facts, all)
   return {
     remedy: `Stop them, empty their data directories, and start all with the same --initial-cluster-token and the same list: --initial-cluster=${list}.`,
-    cures: [cure],
+    fixes: [fix],
   }
 }
 
 /** What only one of two lists has, and who was started with it. */
-function sayDifference({ all, most, least }: Founders): string {
+function formatDifference({ all, most, least }: Founders): string {
   const [here, there] = [most, least].map(({ config }) => config.cluster.split(','))
   const only = (own: readonly string[] = [], others: readonly string[] = []): string =>
     own.filter((pair) => !others.includes(pair)).join(' and ')

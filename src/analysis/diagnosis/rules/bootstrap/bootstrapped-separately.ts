@@ -5,24 +5,24 @@ import type { Finding, Suspect } from '../../finding.ts'
 import { isListed, joinInTurn } from '../../fixes/sequential-join.ts'
 
 /** Somebody who was added began a cluster of the same people instead. */
-export const foundedApart: Suspect = (situation, symptoms) => {
-  const main = mainLineage(situation)
-  const urls = membersOf(situation, main).map(({ url }) => url)
-  const unbegun = quorumOf(situation, main).missing.flatMap(({ why, machine = '' }) =>
+export const bootstrappedSeparately: Suspect = (facts, symptoms) => {
+  const main = mainLineage(facts)
+  const urls = membersOf(facts, main).map(({ url }) => url)
+  const unbegun = quorumOf(facts, main).missing.flatMap(({ why, machine = '' }) =>
     why === 'not-begun' ? [machine] : [],
   )
   const namesOthers = ({ config, founded }: Start): boolean =>
     founded &&
     urlsIn(config.cluster).some((url) => urls.includes(url) && !config.peerUrls.includes(url))
-  const apart = situation.starts.filter((start) => {
+  const apart = facts.starts.filter((start) => {
     const { config, lineage } = start
     if (lineage === '' || lineage === main || config.discovery !== '') return false
     // Who was to found that cluster with the others was to join nobody.
     if (unbegun.includes(start.machine)) return false
     // Its own list names members of a cluster that was there already, or that cluster's list names it.
-    return namesOthers(start) || (start.end === null && isListed(situation, main, start))
+    return namesOthers(start) || (start.end === null && isListed(facts, main, start))
   })
-  const joining = joinInTurn(situation, main, apart)
+  const joining = joinInTurn(facts, main, apart)
   return apart.map((start, place): Finding => {
     const { machine, config, lineage, at, seq } = start
     return {
@@ -37,7 +37,7 @@ export const foundedApart: Suspect = (situation, symptoms) => {
       explains: symptoms.filter(
         (one) => one.machine === machine || ('lineage' in one && one.lineage === lineage),
       ),
-      cures: [{ kind: 'now', moves: joining[place] ?? [] }],
+      fixes: [{ kind: 'now', moves: joining[place] ?? [] }],
     }
   })
 }

@@ -3,10 +3,10 @@ import { withToken } from '../../fixes/fix.ts'
 import { endings, on } from '../../symptom.ts'
 
 /** 0.4: whoever comes with a name that is taken overwrites its owner on the token's list. */
-export const duplicateName04: Suspect = (situation, symptoms) =>
+export const duplicateName04: Suspect = (facts, symptoms) =>
   endings(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
     const { name, discovery } = start.config
-    const { starts, edition } = situation
+    const { starts, edition } = facts
     const other = starts.find((one) => one.config.name === name && one.machine !== machine)
     if (edition !== '0.4' || discovery === '' || other === undefined) return []
     const isClone = /^[0-9a-f]{32}$/.test(name)
@@ -33,10 +33,10 @@ export const duplicateName04: Suspect = (situation, symptoms) =>
           : 'Leave "name" out of the cloud-config, so that each machine is called by its own id, and begin again with a new token.',
         explains: on(symptoms, machine),
         isProven: true,
-        cures: [
+        fixes: [
           {
-            kind: 'anew',
-            changes: [...withToken(situation, [other.machine, machine]), ...changes],
+            kind: 'rebuild',
+            changes: [...withToken(facts, [other.machine, machine]), ...changes],
           },
         ],
       },

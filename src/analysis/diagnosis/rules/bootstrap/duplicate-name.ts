@@ -1,13 +1,13 @@
 import type { Diagnoser, KnownProblem } from '../../discovery/diagnosis.ts'
 import { oncePerMachine } from '../../discovery/once-per-machine.ts'
-import { sizedRefusals } from '../../facts/discovery-v2.ts'
+import { v2Refusals } from '../../facts/discovery-v2.ts'
 
 /** Two machines registered under one name, which no list of members can hold: all of them end. */
 export const duplicateName: Diagnoser = {
   name: 'duplicate-name',
   find: (events) =>
     oncePerMachine(
-      sizedRefusals(events)
+      v2Refusals(events)
         .filter(({ reason }) => reason === 'duplicate-name')
         .map(({ machine, evidence }) => diagnose(machine, evidence)),
     ),

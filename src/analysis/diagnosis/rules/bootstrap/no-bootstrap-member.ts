@@ -4,8 +4,8 @@ import { inTurn, startAgain } from '../../fixes/fix.ts'
 import { endings, on } from '../../symptom.ts'
 
 /** Everybody joins, and nobody founds. */
-export const nobodyFounds: Suspect = (situation, symptoms) => {
-  const { starts, lostDisks } = situation
+export const noBootstrapMember: Suspect = (facts, symptoms) => {
+  const { starts, lostDisks } = facts
   const joiners = endings(symptoms).filter(({ start }) => start.config.begins === 'existing')
   const [first] = joiners
   const founders = starts.filter(({ founded }) => founded)
@@ -29,7 +29,7 @@ export const nobodyFounds: Suspect = (situation, symptoms) => {
         : 'Start the first members with --initial-cluster-state=new; whoever comes later joins them.',
       explains: on(symptoms, ...machines),
       isProven: true,
-      cures: [inTurn([joiners.map(({ start }) => startAgain(start, flags))])],
+      fixes: [inTurn([joiners.map(({ start }) => startAgain(start, flags))])],
     },
   ]
 }

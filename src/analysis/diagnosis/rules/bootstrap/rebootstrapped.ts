@@ -1,26 +1,24 @@
 import { sayNames } from '../../../../base/text/name-list.ts'
-import type { Situation } from '../../facts/facts.ts'
+import type { RunFacts } from '../../facts/facts.ts'
 import { membersOf } from '../../facts/members.ts'
 import { type FoundedAgain, foundedAgain } from '../../facts/rebootstrap.ts'
 import type { Finding, Suspect } from '../../finding.ts'
-import { joinAfresh } from '../../fixes/fix.ts'
+import { rejoinEmpty } from '../../fixes/fix.ts'
 import { beginWithOne } from '../../fixes/sequential-join.ts'
-import { type Symptom, sayAt } from '../../symptom.ts'
+import { formatTime, type Symptom } from '../../symptom.ts'
 
 /** A member without its disk founds the cluster that it was in once more, and keeps no promise. */
-export const foundedTwice: Suspect = (situation, symptoms) => {
-  const all = foundedAgain(situation).toSorted((a, b) =>
-    a.start.machine < b.start.machine ? -1 : 1,
-  )
+export const rebootstrapped: Suspect = (facts, symptoms) => {
+  const all = foundedAgain(facts).toSorted((a, b) => (a.start.machine < b.start.machine ? -1 : 1))
   const lineages = new Set(all.map(({ start }) => start.lineage))
   return [...lineages].flatMap((lineage) => {
     const own = all.filter(({ start }) => start.lineage === lineage)
-    return own[0] === undefined ? [] : [findingOf(situation, symptoms, own[0], own)]
+    return own[0] === undefined ? [] : [findingOf(facts, symptoms, own[0], own)]
   })
 }
 
 function findingOf(
-  situation: Situation,
+  facts: RunFacts,
   symptoms: readonly Symptom[],
   { start, disk, witness }: FoundedAgain,
   all: readonly FoundedAgain[],
@@ -28,43 +26,43 @@ function findingOf(
   const { machine, at, seq, lineage, id } = start
   const machines = [...new Set(all.map((one) => one.start.machine))]
   const isOne = machines.length === 1
-  const facts = { name: 'founded-twice', machine, also: machines, at, seq }
+  const common = { name: 'founded-twice', machine, also: machines, at, seq }
   const explains = symptoms.filter(
     (one) => one.kind === 'violated' || machines.includes(one.machine),
   )
-  const members = membersOf(situation, lineage)
-  const lost = `${sayNames(machines)} lost ${isOne ? 'its disk' : 'their disks'} at ${sayAt(disk.at)}`
+  const members = membersOf(facts, lineage)
+  const lost = `${sayNames(machines)} lost ${isOne ? 'its disk' : 'their disks'} at ${formatTime(disk.at)}`
   if (members.length === 1 && members[0]?.id === id) {
     return {
-      ...facts,
+      ...common,
       sentence: `${lost}, and it was the only member: its cluster began again without a key.`,
       remedy: 'Write the keys back from a backup; three members bear the loss of a disk.',
       explains: symptoms.filter(({ kind }) => kind === 'violated' || kind === 'forgotten'),
-      cures: [],
+      fixes: [],
     }
   }
   const sentence = `${lost} and ${isOne ? 'was' : 'were'} started as at first, with --initial-cluster-state=new: ${isOne ? 'it' : 'they'} founded the old cluster a second time and ${isOne ? 'has' : 'have'} forgotten what had been agreed to.`
   const isTorn =
     symptoms.some(({ kind }) => kind === 'violated') || machines.length * 2 > members.length
   if (isTorn && witness !== undefined) {
-    const running = situation.starts.filter(
+    const running = facts.starts.filter(
       (one) => one.lineage === lineage && one.end === null && one !== witness,
     )
-    const { remedy, cures } = beginWithOne(situation, witness, running)
+    const { remedy, fixes } = beginWithOne(facts, witness, running)
     return {
-      ...facts,
+      ...common,
       sentence,
       remedy: `Two histories exist now; ${witness.machine} has the old one. ${remedy}`,
       explains,
-      cures,
+      fixes,
     }
   }
   const isListed = members.some((one) => one.id === id)
   return {
-    ...facts,
+    ...common,
     sentence,
     remedy: `A member without its disk is a new member: ${isListed ? `"member remove" ${machine}, "member add" it again,` : `"member add" ${machine},`} empty its data directory (${start.config.dataDir}), and start it with --initial-cluster-state=existing.`,
     explains,
-    cures: [joinAfresh(situation, lineage, start, isListed ? 'as-itself' : 'not-at-all')],
+    fixes: [rejoinEmpty(facts, lineage, start, isListed ? 'as-itself' : 'not-at-all')],
   }
 }

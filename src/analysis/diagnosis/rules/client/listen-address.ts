@@ -1,4 +1,4 @@
-import type { Asked } from '../../facts/facts.ts'
+import type { ClientRequest } from '../../facts/facts.ts'
 import { isLoopback, placeOf, portOf, runningOn } from '../../facts/members.ts'
 import { isHidden } from '../../facts/reachability.ts'
 import type { Finding, Suspect } from '../../finding.ts'
@@ -7,32 +7,32 @@ import { clientFlags, type Flags, inTurn, startAgain, stopEtcd } from '../../fix
 /** A call that an etcd refuses which listens on the port that was called, on other addresses. */
 interface Unheard {
   readonly machine: string
-  readonly asked: Asked
+  readonly asked: ClientRequest
   /** Where it listens on that port; at least one. */
   readonly places: readonly string[]
   /** With which it would hear everybody. */
   readonly flags: Flags
 }
 
-type Told = Pick<Finding, 'name' | 'sentence' | 'remedy'>
+type Description = Pick<Finding, 'name' | 'sentence' | 'remedy'>
 
 /** @param tell What is said of a call; undefined for what is no such trouble. */
 const unheardCalls =
-  (tell: (call: Unheard) => Told | undefined): Suspect =>
-  (situation, symptoms) =>
+  (describe: (call: Unheard) => Description | undefined): Suspect =>
+  (facts, symptoms) =>
     symptoms.flatMap((symptom): readonly Finding[] => {
       if (symptom.kind !== 'refused' || symptom.asked.failure !== 'refused') return []
       const { machine, asked } = symptom
-      const start = runningOn(situation, machine)
+      const start = runningOn(facts, machine)
       const port = portOf(asked.url)
       const places = start?.config.clientListen.filter((place) => portOf(place) === port) ?? []
       if (start === undefined || places.length === 0) return []
-      const flags = clientFlags(situation, machine, port)
-      const told = tell({ machine, asked, places, flags })
-      if (told === undefined) return []
-      const cure = inTurn([[stopEtcd(start)], [startAgain(start, flags)]])
-      const facts = { machine, at: start.at, seq: start.seq, explains: [symptom] }
-      return [{ ...told, ...facts, isProven: true, cures: [cure] }]
+      const flags = clientFlags(facts, machine, port)
+      const described = describe({ machine, asked, places, flags })
+      if (described === undefined) return []
+      const fix = inTurn([[stopEtcd(start)], [startAgain(start, flags)]])
+      const common = { machine, at: start.at, seq: start.seq, explains: [symptom] }
+      return [{ ...described, ...common, isProven: true, fixes: [fix] }]
     })
 
 /** A client outside calls an etcd that hears its own machine only. */

@@ -4,49 +4,49 @@ import type { Finding, Suspect } from '../../finding.ts'
 import { inTurn } from '../../fixes/fix.ts'
 
 /** A client calls where no packet of its own arrives, or where nobody has started an etcd. */
-export const deafAddress: Suspect = (situation, symptoms) =>
+export const unreachableEndpoint: Suspect = (facts, symptoms) =>
   symptoms.flatMap((symptom): readonly Finding[] => {
     if (symptom.kind !== 'refused' || symptom.asked.status !== null) return []
     const { machine, asked, at, seq } = symptom
-    const place = barredPlace(situation, asked) ?? placeOf(asked.url)
-    const barred = situation.barred.get(asked.via)?.get(place)
-    const owner = ownerOf(situation, place) ?? machine
-    const start = runningOn(situation, machine)
+    const place = barredPlace(facts, asked) ?? placeOf(asked.url)
+    const barred = facts.barred.get(asked.via)?.get(place)
+    const owner = ownerOf(facts, place) ?? machine
+    const start = runningOn(facts, machine)
     const isForClients = start?.config.clientListen.some((one) => portOf(one) === portOf(place))
     // What keeps members from each other is told of them, not of whoever looks into it.
     if (barred !== undefined && isForClients !== true) return []
-    const facts = { machine, at, seq, explains: [symptom], isProven: true }
+    const common = { machine, at, seq, explains: [symptom], isProven: true }
     if (barred?.why === 'firewall') {
       const open = { kind: 'firewall', from: '*', to: '*', port: null, action: 'open' } as const
       return [
         {
-          ...facts,
+          ...common,
           name: 'firewall',
           sentence: `A firewall keeps ${asked.via} from ${place}, where ${owner} listens for clients.`,
           remedy: `Open port ${portOf(place)} of ${owner} for its clients.`,
-          cures: [inTurn([[{ kind: 'heal' }, open]])],
+          fixes: [inTurn([[{ kind: 'heal' }, open]])],
         },
       ]
     }
     if (barred !== undefined) {
       return [
         {
-          ...facts,
+          ...common,
           name: 'wrong-port',
           sentence: `${place} is a private address of another region: ${asked.via} has no way there.`,
           remedy: `Call ${machine} by its public address, and let it listen and advertise there.`,
-          cures: [],
+          fixes: [],
         },
       ]
     }
-    if (situation.starts.some((start) => start.machine === machine)) return []
+    if (facts.starts.some((start) => start.machine === machine)) return []
     return [
       {
-        ...facts,
+        ...common,
         name: 'not-running',
         sentence: `"${asked.id}" calls ${machine}, and no etcd has ever been started there.`,
         remedy: `Start one there, or call a machine that has one. A unit is only started at boot when it is enabled.`,
-        cures: [],
+        fixes: [],
       },
     ]
   })

@@ -4,10 +4,10 @@ import { inTurn, startAgain, stopEtcd } from '../../fixes/fix.ts'
 import { on } from '../../symptom.ts'
 
 /** A client of the second version's API meets an etcd that does not speak it. */
-export const v2Off: Suspect = (situation, symptoms) => {
+export const v2ApiOff: Suspect = (facts, symptoms) => {
   const hit = symptoms.filter((one) => one.kind === 'refused' && one.asked.status === 404)
   return [...new Set(hit.map(({ machine }) => machine))].flatMap((machine): readonly Finding[] => {
-    const start = runningOn(situation, machine)
+    const start = runningOn(facts, machine)
     if (start === undefined || !start.config.traits.includes('v2-off')) return []
     return [
       {
@@ -19,7 +19,7 @@ export const v2Off: Suspect = (situation, symptoms) => {
         remedy: `Start etcd on every member with --enable-v2 (or ETCD_ENABLE_V2=true), or let the client speak v3, as etcdctl does.`,
         explains: on(hit, machine),
         isProven: true,
-        cures: [inTurn([[stopEtcd(start)], [startAgain(start, { 'enable-v2': 'true' })]])],
+        fixes: [inTurn([[stopEtcd(start)], [startAgain(start, { 'enable-v2': 'true' })]])],
       },
     ]
   })

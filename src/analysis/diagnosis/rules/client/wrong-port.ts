@@ -3,11 +3,11 @@ import type { Finding, Suspect } from '../../finding.ts'
 import { elsewhere } from '../../fixes/retry-endpoint.ts'
 
 /** A call goes to a port on which no etcd listens for clients, though one runs there. */
-export const wrongPort: Suspect = (situation, symptoms) =>
+export const wrongPort: Suspect = (facts, symptoms) =>
   symptoms.flatMap((symptom): readonly Finding[] => {
     if (symptom.kind !== 'refused') return []
     const { machine, asked, at, seq } = symptom
-    const start = runningOn(situation, machine)
+    const start = runningOn(facts, machine)
     const port = portOf(asked.url)
     if (start === undefined || start.config.clientListen.some((one) => portOf(one) === port))
       return []
@@ -23,7 +23,7 @@ export const wrongPort: Suspect = (situation, symptoms) =>
         sentence: `"${asked.id}" calls ${machine} on port ${port || '80'}${where}, and its etcd listens for clients on ${start.config.clientListen.join(', ')}.`,
         remedy: `Call ${start.config.clientUrls.join(' or ')} instead.`,
         explains: [symptom],
-        cures: elsewhere(situation, asked, start.config.clientUrls[0] ?? ''),
+        fixes: elsewhere(facts, asked, start.config.clientUrls[0] ?? ''),
       },
     ]
   })

@@ -3,16 +3,16 @@ import type { Finding, Suspect } from '../../finding.ts'
 import { inTurn, startAgain } from '../../fixes/fix.ts'
 
 /** Heartbeats that come later than a leader is waited for: everybody stands for election again and again. */
-export const lateHeartbeats: Suspect = (situation, symptoms) =>
+export const electionTooSoon: Suspect = (facts, symptoms) =>
   symptoms.flatMap((symptom): readonly Finding[] => {
     if (symptom.kind !== 'unsteady') return []
-    const members = situation.starts.filter(
+    const members = facts.starts.filter(
       ({ lineage, end }) => lineage === symptom.lineage && end === null,
     )
     const start = members.find(({ config }) => config.electionUs < 3 * config.heartbeatUs)
     if (start === undefined) return []
     const { heartbeatUs, electionUs } = start.config
-    const flag = situation.edition === '0.4' ? 'peer-election-timeout' : 'election-timeout'
+    const flag = facts.edition === '0.4' ? 'peer-election-timeout' : 'election-timeout'
     const value = `${(heartbeatUs / 1000) * 10}`
     return [
       {
@@ -24,7 +24,7 @@ export const lateHeartbeats: Suspect = (situation, symptoms) =>
         remedy: `Write ${flag}: ${value} on every machine: ten heartbeats.`,
         explains: symptoms.filter((one) => one.kind === 'unsteady' || one.kind === 'slow'),
         isProven: true,
-        cures: [inTurn([members.map((one) => startAgain(one, { [flag]: value }))])],
+        fixes: [inTurn([members.map((one) => startAgain(one, { [flag]: value }))])],
       },
     ]
   })

@@ -18,13 +18,13 @@ export const noUserData: Diagnoser = {
     return oncePerMachine(
       events.flatMap(({ machine, seq, event }: Recorded): readonly KnownProblem[] => {
         if (event.kind !== 'datasource.failed' || machine === null) return []
-        return seq < (servedAt.get(machine) ?? 0) ? [] : [diagnosisOf(machine, seq, event)]
+        return seq < (servedAt.get(machine) ?? 0) ? [] : [diagnose(machine, seq, event)]
       }),
     )
   },
 }
 
-function diagnosisOf(machine: string, seq: number, event: DatasourceFailed): KnownProblem {
+function diagnose(machine: string, seq: number, event: DatasourceFailed): KnownProblem {
   return {
     name: 'no-user-data',
     machine,

@@ -1,7 +1,7 @@
-import type { Situation } from '../../facts/facts.ts'
+import type { RunFacts } from '../../facts/facts.ts'
 import { lastOn } from '../../facts/members.ts'
 import type { Finding, Suspect } from '../../finding.ts'
-import { type Cure, FRESH_TOKEN } from '../../fixes/fix.ts'
+import { type Fix, FRESH_TOKEN } from '../../fixes/fix.ts'
 import { on, type Symptom } from '../../symptom.ts'
 
 /** Flaws that keep etcd from what it was to do, the most decisive first. */
@@ -14,26 +14,26 @@ const DECISIVE: readonly string[] = [
   ...['QUOTE_IN_OPTION', 'DROP_IN_SKIPPED', 'DROP_IN_SUFFIX', 'NO_DISCOVERY'],
 ]
 
-type Flaw = Situation['flaws'][number]
+type Flaw = RunFacts['flaws'][number]
 
 /** Names of flags and variables, and whatever stands in quotes. */
 const namesIn = (text: string): readonly string[] =>
   [...text.matchAll(/--[a-z][a-z-]+|ETCD_\w+|"([^"]{4,})"/g)].map(([all, quoted]) => quoted ?? all)
 
 /** What `validate` knows of a document whose etcd has trouble: of several flaws the one that matters. */
-export const flawedDocument: Suspect = (situation, symptoms) => {
-  const machines = new Set(situation.flaws.map(({ machine }) => machine))
+export const flawedDocument: Suspect = (facts, symptoms) => {
+  const machines = new Set(facts.flaws.map(({ machine }) => machine))
   return [...machines].flatMap((machine): readonly Finding[] => {
-    const hurt = on(symptoms, machine).filter(({ kind }) =>
+    const affected = on(symptoms, machine).filter(({ kind }) =>
       /^(?:ended|not-started|waits|apart|unheard)$/.test(kind),
     )
-    const [first] = hurt
-    if (first === undefined) return symptoms.length === 0 ? unread(situation, machine) : []
-    const words = wordsOf(situation, first)
+    const [first] = affected
+    if (first === undefined) return symptoms.length === 0 ? unread(facts, machine) : []
+    const words = wordsOf(facts, first)
     const isNamed = ({ message }: Flaw): boolean =>
       namesIn(message).some((name) => words.includes(name))
     const rankOf = ({ code }: Flaw): number => DECISIVE.findIndex((end) => code.endsWith(`_${end}`))
-    const own = situation.flaws.filter((one) => one.machine === machine)
+    const own = facts.flaws.filter((one) => one.machine === machine)
     const [flaw] = own
       .filter((one) => rankOf(one) >= 0)
       .filter((one) => fits(one, first))
@@ -48,11 +48,11 @@ export const flawedDocument: Suspect = (situation, symptoms) => {
         seq,
         sentence: `Line ${line} of ${machine}'s user-data: ${message}`,
         remedy: `${remedy} Then make ${machine} anew.`,
-        explains: hurt,
+        explains: affected,
         isProven: true,
-        cures: cureOfAll(
+        fixes: fixesForFlaws(
           own.filter(({ code }) => code === flaw.code),
-          situation,
+          facts,
         ),
       },
     ]
@@ -60,20 +60,20 @@ export const flawedDocument: Suspect = (situation, symptoms) => {
 }
 
 /** Settings that no etcd reads are worth a word although a machine alone misses nobody. */
-function unread(situation: Situation, machine: string): readonly Finding[] {
-  const flaw = situation.flaws.find(
+function unread(facts: RunFacts, machine: string): readonly Finding[] {
+  const flaw = facts.flaws.find(
     (one) => one.machine === machine && /_(?:OTHER|BOTH)_ETCDS?$/.test(one.code),
   )
-  if (flaw === undefined || lastOn(situation, machine)?.config.discovery !== '') return []
+  if (flaw === undefined || lastOn(facts, machine)?.config.discovery !== '') return []
   const { at, seq, line, message, remedy } = flaw
   const sentence = `Line ${line} of ${machine}'s user-data: ${message}`
-  const facts = { name: 'flawed-document', machine, at, seq, sentence, remedy }
-  return [{ ...facts, explains: [], isNote: true, cures: [] }]
+  const common = { name: 'flawed-document', machine, at, seq, sentence, remedy }
+  return [{ ...common, explains: [], isNote: true, fixes: [] }]
 }
 
-function wordsOf(situation: Situation, symptom: Symptom): string {
+function wordsOf(facts: RunFacts, symptom: Symptom): string {
   const said = symptom.kind === 'not-started' ? symptom.words : ''
-  return `${said} ${lastOn(situation, symptom.machine)?.words ?? ''}`
+  return `${said} ${lastOn(facts, symptom.machine)?.words ?? ''}`
 }
 
 /** What starts etcd late or never says nothing about one that runs, and the other way round. */
@@ -101,22 +101,25 @@ const NEW_SETTINGS = [
 ] as const
 
 /** What mends flaws of one kind, all at once. */
-function cureOfAll(flaws: readonly Flaw[], situation: Situation): readonly Cure[] {
-  const all = flaws.map((flaw) => cureOf(flaw, situation))
-  const changes = all.flatMap(([first]) => (first?.kind === 'anew' ? first.changes : []))
+function fixesForFlaws(flaws: readonly Flaw[], facts: RunFacts): readonly Fix[] {
+  const all = flaws.map((flaw) => fixesForFlaw(flaw, facts))
+  const changes = all.flatMap(([first]) => (first?.kind === 'rebuild' ? first.changes : []))
   const others = all.length === 1 ? (all[0] ?? []).slice(1) : []
-  return [...(changes.length === 0 ? [] : [{ kind: 'anew' as const, changes }]), ...others]
+  return [...(changes.length === 0 ? [] : [{ kind: 'rebuild' as const, changes }]), ...others]
 }
 
 /** What mends a flaw, where that can be written for somebody. */
-export function cureOf(
+export function fixesForFlaw(
   { code, machine, message, remedy }: Flaw,
-  { edition, documents }: Situation,
-): readonly Cure[] {
+  { edition, documents }: RunFacts,
+): readonly Fix[] {
   // Machines of one cluster have one document: what kept them apart is mended on all.
   const isOfAll = /_(?:OTHER_ETCD|BOTH_ETCDS|NO_SETTINGS|TOKEN_SHAPE|DISCOVERY_URL)$/.test(code)
-  const changed = (find: string, put: string): readonly Cure[] => [
-    { kind: 'anew', changes: [{ kind: 'user-data', machine: isOfAll ? '*' : machine, find, put }] },
+  const changed = (find: string, put: string): readonly Fix[] => [
+    {
+      kind: 'rebuild',
+      changes: [{ kind: 'user-data', machine: isOfAll ? '*' : machine, find, put }],
+    },
   ]
   if (/_(?:TOKEN_SHAPE|DISCOVERY_URL)$/.test(code)) {
     const [, text = ''] = /"([^"]+)"/.exec(message) ?? []
@@ -153,7 +156,9 @@ export function cureOf(
   const [, twice] = /"?(ETCD_\w+=[^"\s]+)"? /.exec(message) ?? []
   if (code.endsWith('_SET_TWICE') && twice !== undefined) return changed(twice, 'ETCDCTL_API=2')
   if (code.endsWith('_QUOTE_IN_OPTION') && message.includes('value of "name"')) {
-    return [{ kind: 'anew', changes: [{ kind: 'flags', machine, from: 0, flags: { name: null } }] }]
+    return [
+      { kind: 'rebuild', changes: [{ kind: 'flags', machine, from: 0, flags: { name: null } }] },
+    ]
   }
   const [, name] = /"([^"]+)"/.exec(message) ?? []
   if (code.endsWith('_UNIT_SUFFIX')) return changed(`name: ${name}\n`, `name: ${name}.service\n`)
@@ -170,7 +175,7 @@ export function cureOf(
   if (code.endsWith('_NO_DISCOVERY')) {
     const url = `https://discovery.etcd.io/${FRESH_TOKEN}`
     const change = { kind: 'user-data', machine: '*', find: 'etcd:\n' } as const
-    return [{ kind: 'anew', changes: [{ ...change, put: `etcd:\n  discovery: ${url}\n` }] }]
+    return [{ kind: 'rebuild', changes: [{ ...change, put: `etcd:\n  discovery: ${url}\n` }] }]
   }
   if (code === 'BUTANE_NEVER_STARTED') {
     return changed('name: etcd-member.service\n', 'name: etcd-member.service\nenabled: true\n')
@@ -188,7 +193,7 @@ export function cureOf(
   return []
 }
 
-interface KnownWords {
+interface ErrorPattern {
   readonly name: string
   readonly words: RegExp
   readonly sentence: (machine: string, match: readonly string[]) => string
@@ -200,7 +205,7 @@ interface KnownWords {
 export const METADATA = 'Requires=coreos-metadata.service\nAfter=coreos-metadata.service\n'
 
 /** What systemd says of units that do not start. Source: systemd 252 (run). */
-const KNOWN: readonly KnownWords[] = [
+const PATTERNS: readonly ErrorPattern[] = [
   {
     name: 'required-unit-failed',
     words: /Failed to apply cloud-config: Unit (\S+) not found/,
@@ -270,13 +275,13 @@ const KNOWN: readonly KnownWords[] = [
 ]
 
 /** What systemd itself says when a unit cannot be started. */
-export const failedUnit: Suspect = ({ unitTroubles, standIns }, symptoms) =>
+export const failedUnit: Suspect = ({ unitErrors, standIns }, symptoms) =>
   symptoms.flatMap((symptom): readonly Finding[] => {
     if (symptom.kind !== 'not-started') return []
     const { machine, at, seq } = symptom
-    const facts = { machine, at, seq, explains: [symptom], isProven: true }
-    const texts = (unitTroubles.get(machine) ?? []).map(({ text }) => text)
-    for (const known of KNOWN) {
+    const common = { machine, at, seq, explains: [symptom], isProven: true }
+    const texts = (unitErrors.get(machine) ?? []).map(({ text }) => text)
+    for (const known of PATTERNS) {
       const match = texts.map((text) => known.words.exec(text)).find((one) => one !== null)
       if (match == null) continue
       const other = texts
@@ -284,18 +289,18 @@ export const failedUnit: Suspect = ({ unitTroubles, standIns }, symptoms) =>
         .find((unit) => unit !== undefined && unit !== match[1])
       const found = [match[0], match[1] ?? '', '', ...(other === undefined ? [] : [other])]
       const [find, put] = known.change?.(found) ?? []
-      const cures: readonly Cure[] =
+      const fixes: readonly Fix[] =
         find === undefined || put === undefined
           ? []
-          : [{ kind: 'anew', changes: [{ kind: 'user-data', machine, find, put }] }]
+          : [{ kind: 'rebuild', changes: [{ kind: 'user-data', machine, find, put }] }]
       const { name } = known
       return [
         {
-          ...facts,
+          ...common,
           name,
           sentence: known.sentence(machine, found),
           remedy: known.remedy(found),
-          cures,
+          fixes,
         },
       ]
     }
@@ -303,11 +308,11 @@ export const failedUnit: Suspect = ({ unitTroubles, standIns }, symptoms) =>
     if (standIn === undefined) return []
     return [
       {
-        ...facts,
+        ...common,
         name: 'not-simulated',
         sentence: `${standIn.unit} of ${machine} starts ${standIn.program}, a program that etcdsim does not play: a real machine may well run it.`,
         remedy: 'Start etcd from the unit as the examples do, or leave the unit out.',
-        cures: [],
+        fixes: [],
       },
     ]
   })

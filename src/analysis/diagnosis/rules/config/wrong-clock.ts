@@ -1,13 +1,13 @@
 import { saySpan } from '../../../../base/text/format-time.ts'
 import { seconds } from '../../../../base/time.ts'
 import type { Suspect } from '../../finding.ts'
-import { isRunning, sayAt } from '../../symptom.ts'
+import { formatTime, isRunning } from '../../symptom.ts'
 
 /** Lifetimes are counted by the leader's wall clock. */
-export const wrongClock: Suspect = (situation, symptoms) => {
+export const wrongClock: Suspect = (facts, symptoms) => {
   const early = symptoms.filter(({ kind }) => kind === 'short-lived')
-  const wrong = [...situation.skews]
-    .filter(([machine, { byUs }]) => Math.abs(byUs) >= seconds(1) && isRunning(situation, machine))
+  const wrong = [...facts.skews]
+    .filter(([machine, { byUs }]) => Math.abs(byUs) >= seconds(1) && isRunning(facts, machine))
     .sort(([, a], [, b]) => Math.abs(b.byUs) - Math.abs(a.byUs))
   const [first] = wrong
   if (early.length === 0 || first === undefined) return []
@@ -18,10 +18,10 @@ export const wrongClock: Suspect = (situation, symptoms) => {
       machine,
       at,
       seq,
-      sentence: `The clock of ${machine} has been ${saySpan(Math.abs(byUs))} ${byUs > 0 ? 'ahead' : 'behind'} since ${sayAt(at)}, and the leader's clock says when a key's time is over.`,
+      sentence: `The clock of ${machine} has been ${saySpan(Math.abs(byUs))} ${byUs > 0 ? 'ahead' : 'behind'} since ${formatTime(at)}, and the leader's clock says when a key's time is over.`,
       remedy: `Let all machines ask one time server ("timedatectl set-ntp true"), and write the keys again.`,
       explains: early,
-      cures: [],
+      fixes: [],
     },
   ]
 }

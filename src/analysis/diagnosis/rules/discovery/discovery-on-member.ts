@@ -1,20 +1,20 @@
 import { ownerOf } from '../../facts/members.ts'
 import type { Finding, Suspect } from '../../finding.ts'
-import { type Change, FRESH_TOKEN, inData } from '../../fixes/fix.ts'
+import { type Change, FRESH_TOKEN, userDataChange } from '../../fixes/fix.ts'
 import { endings, on } from '../../symptom.ts'
 
 /** The discovery URL leads to a machine that is itself to find its cluster by it. */
-export const discoveryOnMember: Suspect = (situation, symptoms) =>
+export const discoveryOnMember: Suspect = (facts, symptoms) =>
   endings(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
     const { discovery } = start.config
-    const owner = discovery === '' ? undefined : ownerOf(situation, discovery)
-    const isToJoin = situation.starts.some(
+    const owner = discovery === '' ? undefined : ownerOf(facts, discovery)
+    const isToJoin = facts.starts.some(
       (one) => one.machine === owner && one.config.discovery === discovery,
     )
     if (owner === undefined || !isToJoin) return []
     const url = `https://discovery.etcd.io/${FRESH_TOKEN}`
     const changes: readonly Change[] = [
-      inData('*', discovery, url),
+      userDataChange('*', discovery, url),
       { kind: 'flags', machine, from: 0, flags: { discovery: url } },
     ]
     return [
@@ -28,7 +28,7 @@ export const discoveryOnMember: Suspect = (situation, symptoms) =>
           'Use the public service ("curl https://discovery.etcd.io/new"), or an etcd that runs already and is no part of this cluster.',
         explains: on(symptoms, machine),
         isProven: true,
-        cures: [{ kind: 'anew', changes }],
+        fixes: [{ kind: 'rebuild', changes }],
       },
     ]
   })

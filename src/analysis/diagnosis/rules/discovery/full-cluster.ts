@@ -1,7 +1,7 @@
 import type { Recorded } from '../../../../world/trace/event.ts'
 import type { Diagnoser, KnownProblem } from '../../discovery/diagnosis.ts'
 import { oncePerMachine } from '../../discovery/once-per-machine.ts'
-import { isOfGoneCluster, type SizedRefusal, sizedRefusals } from '../../facts/discovery-v2.ts'
+import { isOfGoneCluster, type V2Refusal, v2Refusals } from '../../facts/discovery-v2.ts'
 
 /**
  * A machine came to a cluster that has all the members it wants, and does not become one. Nothing is
@@ -10,7 +10,7 @@ import { isOfGoneCluster, type SizedRefusal, sizedRefusals } from '../../facts/d
 export const fullCluster: Diagnoser = {
   name: 'full-cluster',
   find(events) {
-    const sized = sizedRefusals(events)
+    const sized = v2Refusals(events)
     const sizedMachines = new Set(sized.map(({ machine }) => machine))
     const standing = events.filter(({ machine }) => machine !== null && !sizedMachines.has(machine))
     const members = new Set(events.filter(isServing).map(({ machine }) => machine))
@@ -38,7 +38,7 @@ function diagnoseStandby({ machine, seq, event }: Recorded): readonly KnownProbl
   ]
 }
 
-function diagnoseSized({ machine, evidence }: SizedRefusal): KnownProblem {
+function diagnoseSized({ machine, evidence }: V2Refusal): KnownProblem {
   return {
     name: 'full-cluster',
     machine,

@@ -4,7 +4,7 @@ import { isEtcd } from '../../../../world/trace/is-etcd.ts'
 import type { Diagnoser, KnownProblem } from '../../discovery/diagnosis.ts'
 
 /** Machines of one group boot within this time: one that does not is missing. */
-const PATIENCE_US = seconds(30)
+const TIMEOUT_US = seconds(30)
 
 /**
  * What etcd 3.4 says before it waits, by either of its loggers.
@@ -28,7 +28,7 @@ export const incompleteCluster: Diagnoser = {
       } else if (isOver(event)) waiting.delete(machine)
     }
     return [...waiting.values()]
-      .filter(({ t }) => now - t >= PATIENCE_US)
+      .filter(({ t }) => now - t >= TIMEOUT_US)
       .map(({ machine, seq, missing }) => diagnose(machine ?? '', seq, missing))
   },
 }

@@ -1,36 +1,36 @@
 import type { TraceEvent } from '../../../../world/trace/event.ts'
-import type { Situation, Start } from '../../facts/facts.ts'
+import type { RunFacts, Start } from '../../facts/facts.ts'
 import { hostOf, isLoopback, ownerOf } from '../../facts/members.ts'
 import type { Finding, Suspect } from '../../finding.ts'
-import { type Cure, inTurn, startAgain } from '../../fixes/fix.ts'
-import { on, sayAt } from '../../symptom.ts'
+import { type Fix, inTurn, startAgain } from '../../fixes/fix.ts'
+import { formatTime, on } from '../../symptom.ts'
 
 /** An etcd that is to find its cluster by a discovery service gets no answer from it. */
-export const noAnswerFromService: Suspect = (situation, symptoms) =>
+export const noServiceResponse: Suspect = (facts, symptoms) =>
   symptoms.flatMap((symptom): readonly Finding[] => {
     if (symptom.kind !== 'waits' && symptom.kind !== 'ended') return []
     const { start, machine } = symptom
     const { discovery } = start.config
     const host = hostOf(discovery)
     // A token on one of the machines is another trouble, and so is a URL that is none.
-    const isElsewhere = ownerOf(situation, discovery) !== undefined || isLoopback(discovery)
+    const isElsewhere = ownerOf(facts, discovery) !== undefined || isLoopback(discovery)
     if (!/^https?:\/\/[^/<]/.test(discovery) || isElsewhere) return []
-    const facts = { machine, at: start.at, seq: start.seq, explains: on(symptoms, machine) }
-    const { service } = situation
+    const common = { machine, at: start.at, seq: start.seq, explains: on(symptoms, machine) }
+    const { service } = facts
     if (!service.includes(host)) {
-      return [{ ...facts, ...notInStory(situation, start), name: 'no-discovery-service' }]
+      return [{ ...common, ...notInStory(facts, start), name: 'no-discovery-service' }]
     }
     // Members of 0.4 end, and are told of by what their client said last.
-    const failure = symptom.kind === 'waits' ? lastFailure(situation, start) : undefined
+    const failure = symptom.kind === 'waits' ? lastFailure(facts, start) : undefined
     if (failure === undefined) return []
     return [
       {
-        ...facts,
+        ...common,
         name: 'service-unreachable',
-        sentence: `${machine} has not got through to the discovery service since ${sayAt(start.at)}, and without it finds no cluster. It tries again and again, after longer and longer pauses.`,
+        sentence: `${machine} has not got through to the discovery service since ${formatTime(start.at)}, and without it finds no cluster. It tries again and again, after longer and longer pauses.`,
         remedy: `Give it a way to ${host}, then start etcd again: that ends its pause.`,
         isProven: true,
-        cures: [
+        fixes: [
           inTurn([[{ kind: 'discovery', state: 'up' }, { kind: 'heal' }], [startAgain(start)]]),
         ],
       },
@@ -39,9 +39,9 @@ export const noAnswerFromService: Suspect = (situation, symptoms) =>
 
 /** The story has no discovery service, or has it under another name. */
 function notInStory(
-  { service, starts, edition }: Situation,
+  { service, starts, edition }: RunFacts,
   { machine, config: { discovery } }: Start,
-): Pick<Finding, 'sentence' | 'remedy' | 'isProven' | 'cures'> {
+): Pick<Finding, 'sentence' | 'remedy' | 'isProven' | 'fixes'> {
   const host = hostOf(discovery)
   const [own] = service
   const asks = `${machine} asks ${host} for its cluster`
@@ -49,14 +49,14 @@ function notInStory(
     const size = new Set(
       starts.filter(({ config }) => config.discovery === discovery).map((one) => one.machine),
     ).size
-    const cure: Cure = { kind: 'anew', changes: [{ kind: 'service', url: discovery, size }] }
+    const fix: Fix = { kind: 'rebuild', changes: [{ kind: 'service', url: discovery, size }] }
     // Without a size a token is for three.
     const sized = edition === '0.4' || size === 3 ? '' : `, size: ${size}`
     return {
       sentence: `${asks}, as its discovery URL says, and this story has no discovery service: nobody answers.`,
       remedy: `Add \`discovery: { url: ${discovery}${sized} }\` to the story.`,
       isProven: true,
-      cures: [cure],
+      fixes: [fix],
     }
   }
   const url = discovery.replace(host, own)
@@ -64,9 +64,9 @@ function notInStory(
     sentence: `${asks}, and the discovery service of this story is ${own}.`,
     remedy: `Write ${own} in place of ${host} into the discovery URL.`,
     isProven: true,
-    cures: [
+    fixes: [
       {
-        kind: 'anew',
+        kind: 'rebuild',
         changes: [
           { kind: 'user-data', machine, find: discovery, put: url },
           { kind: 'flags', machine, from: 0, flags: { discovery: url } },
@@ -79,7 +79,7 @@ function notInStory(
 type Failed = Extract<TraceEvent, { readonly kind: 'http.failed' }>
 
 /** How the last request to the service failed; undefined when it was answered, or is on its way. */
-function lastFailure({ events }: Situation, start: Start): Failed | undefined {
+function lastFailure({ events }: RunFacts, start: Start): Failed | undefined {
   const last = events.findLast(
     ({ machine, seq, event }) =>
       machine === start.machine &&

@@ -1,6 +1,6 @@
 import type { Recorded } from '../../../../world/trace/event.ts'
 import type { Diagnoser, KnownProblem } from '../../discovery/diagnosis.ts'
-import { isOfGoneCluster, type SizedRefusal, sizedRefusals } from '../../facts/discovery-v2.ts'
+import { isOfGoneCluster, type V2Refusal, v2Refusals } from '../../facts/discovery-v2.ts'
 
 /**
  * A machine stands on its token's list from an earlier start, and has no log that says of which
@@ -12,15 +12,15 @@ export const registeredBefore: Diagnoser = {
 }
 
 /** Who is refused for another reason first is told about that one. */
-function firstRefusals(events: readonly Recorded[]): readonly SizedRefusal[] {
-  const all = sizedRefusals(events)
+function firstRefusals(events: readonly Recorded[]): readonly V2Refusal[] {
+  const all = v2Refusals(events)
   return all.filter((one) => all.find(({ machine }) => machine === one.machine) === one)
 }
 
-const isBefore = (refusal: SizedRefusal): boolean =>
+const isBefore = (refusal: V2Refusal): boolean =>
   refusal.reason === 'previously-registered' && !isOfGoneCluster(refusal)
 
-function diagnose({ machine, founders, evidence }: SizedRefusal): KnownProblem {
+function diagnose({ machine, founders, evidence }: V2Refusal): KnownProblem {
   const isMember = founders.includes(machine)
   return {
     name: 'registered-before',

@@ -6,11 +6,11 @@ import { inTurn } from '../../fixes/fix.ts'
 import { on } from '../../symptom.ts'
 
 /** 0.4: a machine took the members behind its token for dead, and founded a second cluster beside them. */
-export const secondCluster: Suspect = (situation, symptoms) =>
+export const secondCluster: Suspect = (facts, symptoms) =>
   symptoms.flatMap((symptom): readonly Finding[] => {
-    if (symptom.kind !== 'apart' || situation.edition !== '0.4') return []
+    if (symptom.kind !== 'apart' || facts.edition !== '0.4') return []
     const { machine, config, lineage, at, seq } = symptom.start
-    const running = situation.starts.filter(({ end }) => end === null)
+    const running = facts.starts.filter(({ end }) => end === null)
     const first = running.find(
       (one) =>
         one.founded &&
@@ -22,7 +22,7 @@ export const secondCluster: Suspect = (situation, symptoms) =>
     const sideOf = (own: string): readonly Start[] => running.filter((one) => one.lineage === own)
     const [old, young] = [sideOf(first.lineage), sideOf(lineage)]
     const [them, us] = [old, young].map((side) => sayNames(side.map((one) => one.machine)))
-    const bugs = [...new Set([...situation.bugs, ...situation.planted])]
+    const bugs = [...new Set([...facts.bugs, ...facts.planted])]
     const why = bugs.length === 0 ? '' : ` The planted bug lets it do so: ${bugs.join(', ')}.`
     const all = young.map((one) => one.machine)
     return [
@@ -36,7 +36,7 @@ export const secondCluster: Suspect = (situation, symptoms) =>
         remedy: `Mending the network leaves both alive. Copy what only ${us} ${all.length === 1 ? 'has' : 'have'}, then start ${all.length === 1 ? 'it' : 'them'} with empty disks: so they join the first cluster.`,
         explains: on(symptoms, ...all),
         isProven: true,
-        cures: [
+        fixes: [
           inTurn([
             [{ kind: 'heal' }],
             all.map((one) => ({ kind: 'crash', machine: one, disk: 'wiped' })),

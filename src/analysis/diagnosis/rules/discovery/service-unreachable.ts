@@ -45,7 +45,7 @@ function diagnose(machine: string, refusedAt: number, failures: readonly Failure
   return {
     name: 'service-unreachable',
     machine,
-    sentence: `${machine} could not reach the discovery service${tries.map(sayWhy).at(-1) ?? ''}. Without a cluster to go back to, its etcd ends and is started again every ten seconds.`,
+    sentence: `${machine} could not reach the discovery service${tries.map(formatFailure).at(-1) ?? ''}. Without a cluster to go back to, its etcd ends and is started again every ten seconds.`,
     remedy:
       'Give the machine a way out to the service, or run a discovery service of your own that it can reach and write its URL into the user-data.',
     evidence: [...tries.map(({ seq }) => seq), refusedAt],
@@ -55,7 +55,7 @@ function diagnose(machine: string, refusedAt: number, failures: readonly Failure
 /** The client tries each request twice. */
 const TRIES = 2
 
-function sayWhy({ failure }: Failure): string {
+function formatFailure({ failure }: Failure): string {
   switch (failure) {
     case 'refused':
       return ': its host refuses every call'

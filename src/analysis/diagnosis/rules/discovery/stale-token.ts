@@ -1,7 +1,7 @@
 import type { Diagnoser, KnownProblem } from '../../discovery/diagnosis.ts'
 import { oncePerMachine } from '../../discovery/once-per-machine.ts'
 import { type RefusedAttempt, refusedAttempts } from '../../facts/discovery-04.ts'
-import { isOfGoneCluster, type SizedRefusal, sizedRefusals } from '../../facts/discovery-v2.ts'
+import { isOfGoneCluster, type V2Refusal, v2Refusals } from '../../facts/discovery-v2.ts'
 
 /**
  * A machine was given the token of a cluster that is gone.
@@ -14,7 +14,7 @@ export const staleToken: Diagnoser = {
   find: (events) =>
     oncePerMachine([
       ...refusedAttempts(events).filter(isStale).map(diagnose),
-      ...sizedRefusals(events).filter(isOfGoneCluster).map(diagnoseSized),
+      ...v2Refusals(events).filter(isOfGoneCluster).map(diagnoseSized),
     ]),
 }
 
@@ -40,7 +40,7 @@ function diagnose({ machine, token, listed, evidence }: RefusedAttempt): KnownPr
   }
 }
 
-function diagnoseSized({ machine, token, evidence }: SizedRefusal): KnownProblem {
+function diagnoseSized({ machine, token, evidence }: V2Refusal): KnownProblem {
   return {
     name: 'stale-token',
     machine,

@@ -6,18 +6,18 @@ import { withToken } from '../../fixes/fix.ts'
 import type { Symptom } from '../../symptom.ts'
 
 /** Machines that were to be one cluster have several tokens, so that they do not find each other. */
-export const tokensDiffer: Suspect = (situation, symptoms) => {
+export const tokensDiffer: Suspect = (facts, symptoms) => {
   const lonely = symptoms.filter(
     (one): one is Extract<Symptom, { readonly start: Start }> =>
       (one.kind === 'apart' || one.kind === 'waits') && one.start.config.discovery !== '',
   )
   const groups = new Map<string, Set<string>>()
-  for (const { machine, config } of situation.starts) {
+  for (const { machine, config } of facts.starts) {
     const token = tokenOf(config.discovery)
     groups.set(token, (groups.get(token) ?? new Set()).add(machine))
   }
   const tokens = [...groups.keys()]
-  const machines = [...new Set(situation.starts.map(({ machine }) => machine))]
+  const machines = [...new Set(facts.starts.map(({ machine }) => machine))]
   const [first] = lonely
   const isEach = tokens.length === machines.length
   // Where one cluster has come to be, whoever waits beside it may be another one.
@@ -39,7 +39,7 @@ export const tokensDiffer: Suspect = (situation, symptoms) => {
       remedy: `Ask for one token ("curl https://discovery.etcd.io/new?size=${machines.length}") and give it to all of them.`,
       explains: lonely,
       isProven: true,
-      cures: [{ kind: 'anew', changes: withToken(situation, machines) }],
+      fixes: [{ kind: 'rebuild', changes: withToken(facts, machines) }],
     },
   ]
 }

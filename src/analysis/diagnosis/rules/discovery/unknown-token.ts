@@ -11,15 +11,15 @@ const UNKNOWN = /Key not found \(|unable to GET cluster size|size key not found|
 type Lost = Extract<Symptom, { readonly kind: 'ended' | 'apart' | 'waits' }>
 
 /** A machine was given a token that the others do not have, or that does not exist at all. */
-export const unknownToken: Suspect = (situation, symptoms) =>
+export const unknownToken: Suspect = (facts, symptoms) =>
   symptoms
     .filter((one): one is Lost => /^(?:ended|apart|waits)$/.test(one.kind))
     .flatMap(({ kind, start }): readonly Finding[] => {
       const { machine, config, at, seq } = start
       const token = tokenOf(config.discovery)
-      const isUnknown = !situation.tokens.includes(token) && UNKNOWN.test(start.words)
+      const isUnknown = !facts.tokens.includes(token) && UNKNOWN.test(start.words)
       if (token === '' || /[<>]/.test(token) || (kind !== 'apart' && !isUnknown)) return []
-      const right = [...situation.tokens, ...others(situation.starts, start)].find((one) =>
+      const right = [...facts.tokens, ...others(facts.starts, start)].find((one) =>
         isAlmost(one, token),
       )
       if (right === undefined && !isUnknown) return []
@@ -28,29 +28,29 @@ export const unknownToken: Suspect = (situation, symptoms) =>
         (one) => one.kind === 'waits' && tokenOf(one.start.config.discovery) === right,
       )
       const explains = [...on(symptoms, machine), ...waiting]
-      const facts = { machine, at, seq, explains, isProven: true }
+      const common = { machine, at, seq, explains, isProven: true }
       if (right === undefined && config.discovery.includes('/v2/keys/')) {
-        return [{ ...facts, ...withoutSize(config.discovery, situation.addresses.size, machine) }]
+        return [{ ...common, ...withoutSize(config.discovery, facts.addresses.size, machine) }]
       }
       if (right === undefined) {
         return [
           {
-            ...facts,
+            ...common,
             name: 'unknown-token',
             sentence: `The discovery service knows no token ${token}: nobody has asked for it, or it was thrown away.`,
             remedy:
               'Ask for a token ("curl https://discovery.etcd.io/new?size=3") and give its whole URL to every machine.',
-            cures: [{ kind: 'anew', changes: withToken(situation, [machine]) }],
+            fixes: [{ kind: 'rebuild', changes: withToken(facts, [machine]) }],
           },
         ]
       }
       return [
         {
-          ...facts,
+          ...common,
           name: 'misspelt-token',
           sentence: `The token of ${machine} is not that of the others, but almost: it has ${token}, and they have ${right}.`,
           remedy: `Copy the whole discovery URL to ${machine}, empty its data directory, and start it again.`,
-          cures: [{ kind: 'anew', changes: withToken(situation, [machine], right) }],
+          fixes: [{ kind: 'rebuild', changes: withToken(facts, [machine], right) }],
         },
       ]
     })
@@ -60,7 +60,7 @@ function withoutSize(
   discovery: string,
   size: number,
   machine: string,
-): Pick<Finding, 'name' | 'sentence' | 'remedy' | 'cures'> {
+): Pick<Finding, 'name' | 'sentence' | 'remedy' | 'fixes'> {
   const url = `${discovery.replace(/\/+$/, '')}/_config/size`
   const request = { kind: 'request', id: 'cure:size', via: machine, method: 'PUT', url } as const
   const headers = [['Content-Type', 'application/x-www-form-urlencoded']] as const
@@ -69,7 +69,7 @@ function withoutSize(
     name: 'unknown-token',
     sentence: `The discovery service of your own has no size for the token ${tokenOf(discovery)}: nobody has written _config/size, so etcd does not know for how many machines it is.`,
     remedy: `Write it first: "curl -X PUT ${url} -d value=${size}".`,
-    cures: [inTurn([[{ ...request, ...asked }]])],
+    fixes: [inTurn([[{ ...request, ...asked }]])],
   }
 }
 

@@ -8,7 +8,7 @@ const WORDS = /newURLs \[(.*?)\] should never fail/
 /**
  * A member was given an address that is none. All others end when they read it in their logs, whenever they start.
  */
-export const badPeerUrl: Suspect = (situation, symptoms) => {
+export const badPeerUrl: Suspect = (facts, symptoms) => {
   const ended = symptoms.filter(
     (one) => one.kind === 'ended' && WORDS.test(one.start.words),
   ) as readonly Extract<(typeof symptoms)[number], { readonly kind: 'ended' }>[]
@@ -16,9 +16,9 @@ export const badPeerUrl: Suspect = (situation, symptoms) => {
   if (first === undefined) return []
   const [, url = ''] = WORDS.exec(first.start.words) ?? []
   const machines = ended.map(({ machine }) => machine)
-  const owner = ownerOf(situation, `http://${url.replace(/^\w*:?\/*/, '')}`)
-  const survivor = situation.starts.find(
-    ({ machine }) => !machines.includes(machine) && runningOn(situation, machine) !== undefined,
+  const owner = ownerOf(facts, `http://${url.replace(/^\w*:?\/*/, '')}`)
+  const survivor = facts.starts.find(
+    ({ machine }) => !machines.includes(machine) && runningOn(facts, machine) !== undefined,
   )?.machine
   const whose = owner === undefined ? 'A member' : `The member of ${owner}`
   const backup =
@@ -37,7 +37,7 @@ export const badPeerUrl: Suspect = (situation, symptoms) => {
       (one) => ended.some((end) => end === one) || (one.kind === 'no-quorum' && one.at >= first.at),
     ),
     isProven: true,
-    cures: [],
+    fixes: [],
   }
   return [finding]
 }

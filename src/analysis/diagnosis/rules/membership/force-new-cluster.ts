@@ -1,14 +1,14 @@
 import { sayNames } from '../../../../base/text/name-list.ts'
 import type { Finding, Suspect } from '../../finding.ts'
 import { joinInTurn } from '../../fixes/sequential-join.ts'
-import { endings, sayAt } from '../../symptom.ts'
+import { endings, formatTime } from '../../symptom.ts'
 
 /** One member struck the others off while they lived. */
-export const forcedApart: Suspect = (situation, symptoms) =>
-  situation.starts.flatMap((start): readonly Finding[] => {
+export const forceNewCluster: Suspect = (facts, symptoms) =>
+  facts.starts.flatMap((start): readonly Finding[] => {
     const { machine, at, seq, config, lineage } = start
     if (!config.traits.includes('forced')) return []
-    const struck = [...(situation.lists.get(lineage)?.values() ?? [])].filter(
+    const struck = [...(facts.lists.get(lineage)?.values() ?? [])].filter(
       ({ removed }) =>
         removed?.by === machine &&
         removed.at >= at &&
@@ -25,16 +25,16 @@ export const forcedApart: Suspect = (situation, symptoms) =>
           machine,
           at,
           seq,
-          sentence: `${machine} was started with --force-new-cluster at ${sayAt(at)}: it goes on alone, and what the others had agreed to without it is lost.`,
+          sentence: `${machine} was started with --force-new-cluster at ${formatTime(at)}: it goes on alone, and what the others had agreed to without it is lost.`,
           remedy: 'That is what the flag does. Let nobody else come back with old data.',
           explains: broken,
-          cures: [],
+          fixes: [],
         },
       ]
     }
     const names = sayNames(gone.map((one) => one.machine))
     const ended = gone.map((one) => one.start)
-    const moves = joinInTurn(situation, lineage, ended).flat()
+    const moves = joinInTurn(facts, lineage, ended).flat()
     const isReturn = ended.every((one) => one.at > at)
     return [
       {
@@ -43,12 +43,12 @@ export const forcedApart: Suspect = (situation, symptoms) =>
         at,
         seq,
         sentence: isReturn
-          ? `${machine} was started with --force-new-cluster at ${sayAt(at)}: it struck ${names} off the list. Now ${gone.length === 1 ? 'it has' : 'they have'} come back with old data, and nobody lets ${gone.length === 1 ? 'it' : 'them'} in.`
-          : `${machine} was started with --force-new-cluster at ${sayAt(at)} while ${names} still ran: it struck them off the list, so they shut down.`,
+          ? `${machine} was started with --force-new-cluster at ${formatTime(at)}: it struck ${names} off the list. Now ${gone.length === 1 ? 'it has' : 'they have'} come back with old data, and nobody lets ${gone.length === 1 ? 'it' : 'them'} in.`
+          : `${machine} was started with --force-new-cluster at ${formatTime(at)} while ${names} still ran: it struck them off the list, so they shut down.`,
         remedy: `${isReturn ? 'Add' : 'Use that flag once, when all others are stopped for good. Now add'} ${names} again, one by one, with empty disks.`,
         explains: [...gone, ...symptoms.filter(({ kind }) => kind === 'violated')],
         isProven: true,
-        cures: [{ kind: 'now', moves }],
+        fixes: [{ kind: 'now', moves }],
       },
     ]
   })

@@ -2,22 +2,22 @@ import { mainLineage, membersOf, ownerOf, runningOn } from '../../facts/members.
 import type { Finding, Suspect } from '../../finding.ts'
 import { inTurn } from '../../fixes/fix.ts'
 import { startNewcomer } from '../../fixes/start-added-member.ts'
-import { on, sayAt } from '../../symptom.ts'
+import { formatTime, on } from '../../symptom.ts'
 
 /** A learner may not vote before it has all that the leader has. */
-export const learnerBehind: Suspect = (situation, symptoms) =>
+export const learnerBehind: Suspect = (facts, symptoms) =>
   symptoms.flatMap((symptom): readonly Finding[] => {
     if (symptom.kind !== 'rejected') return []
-    const { complaint } = symptom
-    if (!/learner member which is in sync/.test(complaint.output)) return []
-    const lineage = mainLineage(situation)
-    const listed = membersOf(situation, lineage).find(({ url }) => situation.learners.has(url))
-    const machine = ownerOf(situation, listed?.url ?? '')
-    const survivor = runningOn(situation, symptom.machine)
+    const { command } = symptom
+    if (!/learner member which is in sync/.test(command.output)) return []
+    const lineage = mainLineage(facts)
+    const listed = membersOf(facts, lineage).find(({ url }) => facts.learners.has(url))
+    const machine = ownerOf(facts, listed?.url ?? '')
+    const survivor = runningOn(facts, symptom.machine)
     if (listed === undefined || machine === undefined || survivor === undefined) return []
-    const isThere = runningOn(situation, machine) !== undefined
+    const isThere = runningOn(facts, machine) !== undefined
     const { at, seq } = symptom
-    const start = startNewcomer(situation, lineage, survivor, { url: listed.url, machine })
+    const start = startNewcomer(facts, lineage, survivor, { url: listed.url, machine })
     return [
       {
         name: 'learner-behind',
@@ -25,12 +25,12 @@ export const learnerBehind: Suspect = (situation, symptoms) =>
         at,
         seq,
         sentence: isThere
-          ? `${machine} was to vote at ${sayAt(at)}, and it had not yet got all that the leader has.`
-          : `${machine} was to vote at ${sayAt(at)}, and no etcd has been started there yet.`,
+          ? `${machine} was to vote at ${formatTime(at)}, and it had not yet got all that the leader has.`
+          : `${machine} was to vote at ${formatTime(at)}, and no etcd has been started there yet.`,
         remedy: `${isThere ? '' : `${start.remedy.replace(/ Another address.*/, '')} `}Promote it some seconds later, once it has caught up.`,
         explains: on(symptoms, symptom.machine, machine),
         isProven: true,
-        cures: isThere ? [inTurn([])] : start.cures,
+        fixes: isThere ? [inTurn([])] : start.fixes,
       },
     ]
   })

@@ -6,11 +6,11 @@ import { endings, on } from '../../symptom.ts'
 const isOrAre = ({ length }: readonly unknown[]): string => (length === 1 ? 'is' : 'are')
 
 /** `--initial-cluster` of a newcomer is not the cluster's list. */
-export const listsDiffer: Suspect = (situation, symptoms) =>
+export const listsDiffer: Suspect = (facts, symptoms) =>
   endings(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
     const { config, at, seq } = start
-    const lineage = mainLineage(situation)
-    const urls = membersOf(situation, lineage).map(({ url }) => url)
+    const lineage = mainLineage(facts)
+    const urls = membersOf(facts, lineage).map(({ url }) => url)
     const named = urlsIn(config.cluster)
     const extra = named.filter((url) => !urls.includes(url))
     const left = urls.filter((url) => !named.includes(url))
@@ -21,7 +21,7 @@ export const listsDiffer: Suspect = (situation, symptoms) =>
       ...(extra.length === 0 ? [] : [`${extra.join(', ')} ${isOrAre(extra)} too many`]),
       ...(left.length === 0 ? [] : [`${left.join(', ')} ${isOrAre(left)} missing`]),
     ]
-    const list = clusterText(situation, lineage, start)
+    const list = clusterText(facts, lineage, start)
     return [
       {
         name: 'lists-differ',
@@ -31,7 +31,7 @@ export const listsDiffer: Suspect = (situation, symptoms) =>
         sentence: `${machine} was started with a list of ${named.length} ${named.length === 1 ? 'member' : 'members'}, and the cluster has ${urls.length}: ${what.join('; ')}.`,
         remedy: `Start ${machine} with the list that "member add" printed: --initial-cluster=${list}. Whoever is still to come is added after it.`,
         explains: on(symptoms, machine),
-        cures: [inTurn([[startAgain(start, { 'initial-cluster': list })]])],
+        fixes: [inTurn([[startAgain(start, { 'initial-cluster': list })]])],
       },
     ]
   })

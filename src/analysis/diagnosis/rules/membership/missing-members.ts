@@ -1,16 +1,16 @@
 import { sayNames } from '../../../../base/text/name-list.ts'
 import type { Intervention } from '../../../../world/runtime/action.ts'
-import type { Situation } from '../../facts/facts.ts'
+import type { RunFacts } from '../../facts/facts.ts'
 import { hostOf, runningOn } from '../../facts/members.ts'
 import type { Missing, Quorum } from '../../facts/quorum.ts'
 import { startAgain } from '../../fixes/fix.ts'
-import { sayAt } from '../../symptom.ts'
+import { formatTime } from '../../symptom.ts'
 
 /** Who is missing, and why: those who went alike in one breath. */
-export function sayMissing(situation: Situation, { missing }: Pick<Quorum, 'missing'>): string {
+export function formatMissing(facts: RunFacts, { missing }: Pick<Quorum, 'missing'>): string {
   const groups = new Map<string, string[]>()
   for (const one of missing) {
-    const why = whyMissing(situation, one)
+    const why = whyMissing(facts, one)
     groups.set(why, [...(groups.get(why) ?? []), one.machine ?? hostOf(one.listed.url)])
   }
   return [...groups]
@@ -31,15 +31,15 @@ export function sayMissing(situation: Situation, { missing }: Pick<Quorum, 'miss
     .join('; ')
 }
 
-function whyMissing(situation: Situation, { machine, listed, why, at }: Missing): string {
-  const { starts } = situation
+function whyMissing(facts: RunFacts, { machine, listed, why, at }: Missing): string {
+  const { starts } = facts
   const start = starts.findLast((one) => one.machine === machine && one.id === listed.id)
-  const since = sayAt(at)
+  const since = formatTime(at)
   switch (why) {
     case 'not-begun':
       return 'HAS never been started'
     case 'never-started':
-      if (runningOn(situation, machine ?? '') !== undefined) {
+      if (runningOn(facts, machine ?? '') !== undefined) {
         return `WAS added at ${since}, and the etcd there belongs to another cluster by its data`
       }
       return `WAS added at ${since}, and nobody has answered at ${listed.url} yet`
@@ -56,21 +56,21 @@ function whyMissing(situation: Situation, { machine, listed, why, at }: Missing)
     case 'stopped':
       return start?.end?.isMeant === false && start.words !== ''
         ? `ended by ITSELF at ${since} ("${start.words}")`
-        : sayDown(situation, machine, since)
+        : sayDown(facts, machine, since)
     case 'off':
-      return sayDown(situation, machine, since)
+      return sayDown(facts, machine, since)
   }
 }
 
-const sayDown = (situation: Situation, machine: string | undefined, since: string): string =>
-  isIdle(situation, machine) ? `HAS run no etcd since ${since}` : `HAS been down since ${since}`
+const sayDown = (facts: RunFacts, machine: string | undefined, since: string): string =>
+  isIdle(facts, machine) ? `HAS run no etcd since ${since}` : `HAS been down since ${since}`
 
 /** Whether a machine is on, but nothing has started its etcd again. */
-export const isIdle = (situation: Situation, machine = ''): boolean =>
-  !situation.down.has(machine) && runningOn(situation, machine) === undefined
+export const isIdle = (facts: RunFacts, machine = ''): boolean =>
+  !facts.down.has(machine) && runningOn(facts, machine) === undefined
 
 export function bringBack(
-  { starts }: Situation,
+  { starts }: RunFacts,
   { machine = '', why }: Missing,
 ): readonly Intervention[] {
   const last = starts.findLast((start) => start.machine === machine)

@@ -4,17 +4,17 @@ import { inTurn, startAgain } from '../../fixes/fix.ts'
 import { endings, on } from '../../symptom.ts'
 
 /** 0.4: the list has this address under another name. */
-export const newName: Suspect = (situation, symptoms) =>
+export const newName: Suspect = (facts, symptoms) =>
   endings(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
     const { config, at, seq } = start
-    const holder = membersOf(situation, mainLineage(situation)).find(
+    const holder = membersOf(facts, mainLineage(facts)).find(
       ({ url, id }) => config.peerUrls.includes(url) && id !== config.name,
     )
-    if (situation.edition !== '0.4' || holder === undefined || isLoopback(holder.url)) return []
+    if (facts.edition !== '0.4' || holder === undefined || isLoopback(holder.url)) return []
     // With the address of another machine it is nobody's old member.
-    if (situation.addresses.get(machine)?.includes(hostOf(holder.url)) !== true) return []
+    if (facts.addresses.get(machine)?.includes(hostOf(holder.url)) !== true) return []
     // Beside the holder itself it is a second etcd, and not the old one with a new name.
-    if (runningOn(situation, machine)?.id === holder.id) return []
+    if (runningOn(facts, machine)?.id === holder.id) return []
     return [
       {
         name: 'new-name',
@@ -25,7 +25,7 @@ export const newName: Suspect = (situation, symptoms) =>
         remedy: `Start it under its old name, or take the old one off the list first ("curl -L -X DELETE http://LEADER:7001/v2/admin/machines/${holder.id}").`,
         explains: on(symptoms, machine),
         isProven: true,
-        cures: [inTurn([[startAgain(start, { name: holder.id })]])],
+        fixes: [inTurn([[startAgain(start, { name: holder.id })]])],
       },
     ]
   })

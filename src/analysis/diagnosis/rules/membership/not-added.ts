@@ -1,6 +1,6 @@
 import { seconds } from '../../../../base/time.ts'
 import type { MemberChange } from '../../../../etcd/client/member-change.ts'
-import type { Situation, Start } from '../../facts/facts.ts'
+import type { RunFacts, Start } from '../../facts/facts.ts'
 import { hostOf, mainLineage, membersOf, ownerOf } from '../../facts/members.ts'
 import type { Finding, Suspect } from '../../finding.ts'
 import { clusterText, inTurn, memberMove, startAgain } from '../../fixes/fix.ts'
@@ -9,11 +9,11 @@ import { endings, on } from '../../symptom.ts'
 
 /** The list has a newcomer at an address that no machine has. */
 function misplaced(
-  situation: Situation,
+  facts: RunFacts,
   start: Start,
   url: string,
   list: string,
-): Pick<Finding, 'sentence' | 'remedy' | 'cures'> {
+): Pick<Finding, 'sentence' | 'remedy' | 'fixes'> {
   const { machine, config } = start
   const { peerUrls } = config
   const update: MemberChange = { kind: 'update', member: machine, hosts: [hostOf(url)], peerUrls }
@@ -22,41 +22,41 @@ function misplaced(
   return {
     sentence: `${machine} gives out ${peerUrls.join(', ')}, and the list has ${url} for a new member: no machine has that address.`,
     remedy: `"member update" that place on the list to ${peerUrls.join(', ')}, then start ${machine}.`,
-    cures: [inTurn([[memberMove(situation, mainLineage(situation), update)], [again]])],
+    fixes: [inTurn([[memberMove(facts, mainLineage(facts), update)], [again]])],
   }
 }
 
 /** A newcomer that is on no list; 0.4 needs none. */
-export const notAdded: Suspect = (situation, symptoms) => {
-  const lineage = mainLineage(situation)
+export const notAdded: Suspect = (facts, symptoms) => {
+  const lineage = mainLineage(facts)
   const comers = endings(symptoms).filter(
-    ({ start }) => start.config.begins === 'existing' && !isListed(situation, lineage, start),
+    ({ start }) => start.config.begins === 'existing' && !isListed(facts, lineage, start),
   )
-  if (situation.edition === '0.4') return []
+  if (facts.edition === '0.4') return []
   return comers.flatMap(({ machine, start }, place): readonly Finding[] => {
     const { config, at, seq } = start
     const { peerUrls } = config
     const before = comers.slice(0, place).map((one) => one.start)
-    const list = clusterText(situation, lineage, ...before, start)
+    const list = clusterText(facts, lineage, ...before, start)
     const add: MemberChange = { kind: 'add', member: machine, peerUrls }
     // It was added, but with an address at which there is nobody.
-    const stray = membersOf(situation, lineage).find(
+    const stray = membersOf(facts, lineage).find(
       ({ url, id }) =>
-        ownerOf(situation, url) === undefined && !situation.starts.some((one) => one.id === id),
+        ownerOf(facts, url) === undefined && !facts.starts.some((one) => one.id === id),
     )
-    const facts = { name: 'not-added', machine, at, seq, explains: on(symptoms, machine) }
-    if (stray !== undefined) return [{ ...facts, ...misplaced(situation, start, stray.url, list) }]
+    const common = { name: 'not-added', machine, at, seq, explains: on(symptoms, machine) }
+    if (stray !== undefined) return [{ ...common, ...misplaced(facts, start, stray.url, list) }]
     return [
       {
-        ...facts,
+        ...common,
         sentence: `${machine} was started to join a cluster that has not been told of it.`,
         remedy: `First "member add" ${machine} with ${peerUrls.join(',')}, then start it.`,
-        cures: [
+        fixes: [
           {
             kind: 'now',
             // A leader takes the next one when the last one has been there for five seconds.
             moves: inTurn([
-              [memberMove(situation, lineage, add)],
+              [memberMove(facts, lineage, add)],
               [startAgain(start, { 'initial-cluster': list })],
             ]).moves.map((move) => ({ ...move, afterUs: move.afterUs + place * seconds(10) })),
           },

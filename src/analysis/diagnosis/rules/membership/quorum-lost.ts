@@ -1,22 +1,22 @@
 import { sayNames } from '../../../../base/text/name-list.ts'
 import { seconds } from '../../../../base/time.ts'
 import type { Intervention } from '../../../../world/runtime/action.ts'
-import type { Situation, Start } from '../../facts/facts.ts'
+import type { RunFacts, Start } from '../../facts/facts.ts'
 import { hasFormed, hostOf, membersOf, runningOn } from '../../facts/members.ts'
 import { type Missing, type Quorum, quorumOf } from '../../facts/quorum.ts'
 import { isFound } from '../../facts/reachability.ts'
 import type { Finding, Suspect } from '../../finding.ts'
-import { inTurn, joinAfresh, startAgain, withToken } from '../../fixes/fix.ts'
+import { inTurn, rejoinEmpty, startAgain, withToken } from '../../fixes/fix.ts'
 import { beginWithOne } from '../../fixes/sequential-join.ts'
 import { startNewcomer } from '../../fixes/start-added-member.ts'
-import { bringBack, isIdle, sayMissing } from './missing-members.ts'
+import { bringBack, formatMissing, isIdle } from './missing-members.ts'
 
 /** Fewer members are there than have to agree. */
-export const quorumLost: Suspect = (situation, symptoms) =>
+export const quorumLost: Suspect = (facts, symptoms) =>
   symptoms.flatMap((symptom): readonly Finding[] => {
     if (symptom.kind !== 'no-quorum') return []
     const { lineage, at, seq } = symptom
-    const quorum = quorumOf(situation, lineage)
+    const quorum = quorumOf(facts, lineage)
     const gone = quorum.missing.map(({ machine = '' }) => machine)
     return [
       {
@@ -24,8 +24,8 @@ export const quorumLost: Suspect = (situation, symptoms) =>
         machine: gone.find((name) => name !== '') ?? symptom.machine,
         at,
         seq,
-        sentence: `${sayPresent(quorum)}: ${sayMissing(situation, quorum)}.`,
-        ...remedyOf(situation, lineage, quorum),
+        sentence: `${formatPresent(quorum)}: ${formatMissing(facts, quorum)}.`,
+        ...remedyOf(facts, lineage, quorum),
         explains: symptoms.filter(
           (one) =>
             one === symptom ||
@@ -36,68 +36,64 @@ export const quorumLost: Suspect = (situation, symptoms) =>
     ]
   })
 
-function sayPresent({ needed, members, present }: Quorum): string {
+function formatPresent({ needed, members, present }: Quorum): string {
   const here = sayNames(present.map(({ machine }) => machine))
   const who =
     present.length === 0 ? 'nobody is' : `only ${here} ${present.length === 1 ? 'is' : 'are'}`
   return `${needed} of ${members.length} members have to agree, and ${who} there`
 }
 
-type Remedy = Pick<Finding, 'remedy' | 'cures'>
+type Remedy = Pick<Finding, 'remedy' | 'fixes'>
 
-function remedyOf(
-  situation: Situation,
-  lineage: string,
-  { present, missing, needed }: Quorum,
-): Remedy {
+function remedyOf(facts: RunFacts, lineage: string, { present, missing, needed }: Quorum): Remedy {
   const [survivor] = present
   const lost = missing.filter(({ why }) => why === 'disk-lost')
   // Who still has a disk brings the majority back without anything being given up.
   const isBeyondReturn = present.length + missing.length - lost.length < needed
   const [first] = lost
   if (first !== undefined && isBeyondReturn && survivor !== undefined) {
-    return situation.edition === '0.4'
-      ? lostForGood(situation, survivor, first)
-      : beginWithOne(situation, survivor, [...present.slice(1), ...lastOf(situation, lost)])
+    return facts.edition === '0.4'
+      ? lostForGood(facts, survivor, first)
+      : beginWithOne(facts, survivor, [...present.slice(1), ...lastOf(facts, lost)])
   }
   const back = missing.filter(({ why }) => /^(?:off|stopped|paused|cut-off)$/.test(why))
   const isEnough = present.length + back.length >= needed
-  if (back.length > 0 && isEnough) return returning(situation, back)
+  if (back.length > 0 && isEnough) return returning(facts, back)
   const moved = missing.filter(({ why }) => why === 'moved')
   if (moved.length > 0 && survivor !== undefined) {
-    const { remedy, cures } = beginWithOne(situation, survivor, lastOf(situation, moved))
-    if (!hasFormed(situation, lineage)) return { remedy, cures }
+    const { remedy, fixes } = beginWithOne(facts, survivor, lastOf(facts, moved))
+    if (!hasFormed(facts, lineage)) return { remedy, fixes }
     const old = 'Give the machines back the addresses that the list has. Where that cannot be:'
-    return { remedy: `${old} ${remedy.replace(/^S/, 's')}`, cures }
+    return { remedy: `${old} ${remedy.replace(/^S/, 's')}`, fixes }
   }
   const unbegun = missing.filter(({ why }) => why === 'not-begun')
   if (unbegun.length > 0 && survivor !== undefined) return startFounders(survivor, unbegun)
   const absent = missing.filter(({ why }) => why === 'never-started')
-  if (absent.length > 0 && survivor !== undefined && situation.edition === '3.4') {
-    return awaited(situation, lineage, [survivor, ...present.slice(1)], absent)
+  if (absent.length > 0 && survivor !== undefined && facts.edition === '3.4') {
+    return awaited(facts, lineage, [survivor, ...present.slice(1)], absent)
   }
   if (back.length === 0) {
     const remedy = 'Begin again with a new cluster, and write the keys back from a backup.'
-    return { remedy, cures: [] }
+    return { remedy, fixes: [] }
   }
-  return returning(situation, back)
+  return returning(facts, back)
 }
 
-function returning(situation: Situation, back: readonly Missing[]): Remedy {
+function returning(facts: RunFacts, back: readonly Missing[]): Remedy {
   const names = sayNames(back.map(({ machine = '' }) => machine))
-  const moves = back.flatMap((one) => bringBack(situation, one))
+  const moves = back.flatMap((one) => bringBack(facts, one))
   const areIdle = back.every(({ machine, why }) => {
-    return (why === 'off' || why === 'stopped') && isIdle(situation, machine)
+    return (why === 'off' || why === 'stopped') && isIdle(facts, machine)
   })
   const how = areIdle ? `Start the etcd of ${names} again` : `Bring ${names} back`
   return {
     remedy: `${how}: whoever has its disk still takes its old place by itself.`,
-    cures: [inTurn([[{ kind: 'heal' }, ...moves]])],
+    fixes: [inTurn([[{ kind: 'heal' }, ...moves]])],
   }
 }
 
 /** The last etcds of those who are missing, as far as their machines run. */
-const lastOf = ({ starts, down }: Situation, missing: readonly Missing[]): readonly Start[] =>
+const lastOf = ({ starts, down }: RunFacts, missing: readonly Missing[]): readonly Start[] =>
   missing.flatMap(({ machine = '' }) => {
     const last = starts.findLast((start) => start.machine === machine)
     return last === undefined || down.has(machine) ? [] : [last]
@@ -105,31 +101,31 @@ const lastOf = ({ starts, down }: Situation, missing: readonly Missing[]): reado
 
 /** Somebody was added and has not come, or not as a member of this cluster. */
 function awaited(
-  situation: Situation,
+  facts: RunFacts,
   lineage: string,
   [survivor, ...others]: readonly [Start, ...(readonly Start[])],
   absent: readonly Missing[],
 ): Remedy {
-  const own = membersOf(situation, lineage).find(({ id }) => id === survivor.id)
-  if (own !== undefined && !isFound(situation, own, survivor)) {
-    const { remedy, cures } = beginWithOne(situation, survivor, lastOf(situation, absent))
+  const own = membersOf(facts, lineage).find(({ id }) => id === survivor.id)
+  if (own !== undefined && !isFound(facts, own, survivor)) {
+    const { remedy, fixes } = beginWithOne(facts, survivor, lastOf(facts, absent))
     const why = `Nobody else can call ${survivor.machine} at ${own.url}: give it an address that leads to it before another one is added.`
-    return { remedy: `${why} Now ${remedy.replace(/^S/, 's')}`, cures }
+    return { remedy: `${why} Now ${remedy.replace(/^S/, 's')}`, fixes }
   }
   const stranger = absent
-    .map((one) => runningOn(situation, one.machine ?? ''))
+    .map((one) => runningOn(facts, one.machine ?? ''))
     .find((start) => start !== undefined && start.lineage !== lineage)
   if (stranger !== undefined) {
     const { machine, config } = stranger
     return {
       remedy: `Stop ${machine}, empty its data directory (${config.dataDir}), and start it with --initial-cluster-state=existing and the list that "member add" printed.`,
-      cures: [joinAfresh(situation, lineage, stranger, 'anew')],
+      fixes: [rejoinEmpty(facts, lineage, stranger, 'anew')],
     }
   }
   const [{ listed, machine } = {}] = absent.filter((one) => one.machine !== undefined)
   return listed !== undefined && machine !== undefined
-    ? startNewcomer(situation, lineage, survivor, { url: listed.url, machine })
-    : beginWithOne(situation, survivor, others)
+    ? startNewcomer(facts, lineage, survivor, { url: listed.url, machine })
+    : beginWithOne(facts, survivor, others)
 }
 
 /** Those who founded a cluster together wait for a majority of them. */
@@ -155,22 +151,18 @@ function startFounders(founder: Start, unbegun: readonly Missing[]): Remedy {
   })
   return {
     remedy: `Start the etcd of ${names}, too, with the same --initial-cluster as that of ${founder.machine}.`,
-    cures: [inTurn([steps])],
+    fixes: [inTurn([steps])],
   }
 }
 
 /** 0.4 has no way back: what is not on the list when the disk goes is there for ever. */
-const lostForGood = (
-  situation: Situation,
-  survivor: Start,
-  { listed: { id } }: Missing,
-): Remedy => ({
+const lostForGood = (facts: RunFacts, survivor: Start, { listed: { id } }: Missing): Remedy => ({
   remedy: `Take a machine off the list before its disk goes. Now copy the keys from ${survivor.machine}, and begin again with a new token and at least three machines.`,
-  cures: [
+  fixes: [
     { ...inTurn([[takingOff(survivor, id)]]), kind: 'earlier' },
     {
-      kind: 'anew',
-      changes: withToken(situation, [...new Set(situation.starts.map((one) => one.machine))]),
+      kind: 'rebuild',
+      changes: withToken(facts, [...new Set(facts.starts.map((one) => one.machine))]),
     },
   ],
 })

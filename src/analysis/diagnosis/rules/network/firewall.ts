@@ -1,6 +1,6 @@
 import type { Diagnoser, KnownProblem } from '../../discovery/diagnosis.ts'
 import { oncePerMachine } from '../../discovery/once-per-machine.ts'
-import { type BarredPeer, barredPeers } from '../../facts/blocked-peers.ts'
+import { type BlockedPeer, blockedPeers } from '../../facts/blocked-peers.ts'
 
 /**
  * A firewall stands between a machine and another one's peer port.
@@ -12,13 +12,13 @@ export const firewall: Diagnoser = {
   name: 'firewall',
   find: (events) =>
     oncePerMachine(
-      barredPeers(events)
+      blockedPeers(events)
         .filter(({ why }) => why === 'firewall')
         .map(diagnose),
     ),
 }
 
-function diagnose({ machine, owner, address, evidence }: BarredPeer): KnownProblem {
+function diagnose({ machine, owner, address, evidence }: BlockedPeer): KnownProblem {
   const port = address.slice(address.lastIndexOf(':') + 1)
   return {
     name: 'firewall',

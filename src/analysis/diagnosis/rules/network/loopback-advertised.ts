@@ -5,28 +5,28 @@ import { type Change, withToken } from '../../fixes/fix.ts'
 import { on } from '../../symptom.ts'
 
 /** Everybody gives out the address of their own loopback. */
-export const loopbackAdvertised: Suspect = (situation, symptoms) => {
-  const { starts, edition } = situation
+export const loopbackAdvertised: Suspect = (facts, symptoms) => {
+  const { starts, edition } = facts
   const all = starts.filter(
     ({ config }) => config.peerUrls.some(isLoopback) && config.discovery !== '',
   )
   const machines = [...new Set(all.map(({ machine }) => machine))]
   const [first] = all
   // Who has written it well elsewhere is told of the place that counts.
-  const isTwice = situation.flaws.some(
+  const isTwice = facts.flaws.some(
     ({ code, message }) => code.endsWith('_SET_TWICE') && message.includes('PEER'),
   )
   if (first === undefined || machines.length < 2 || isTwice) return []
   const isOld = edition === '0.4'
   const settings = machines.map((machine): Change => {
-    const host = addressOf(situation, machine)
+    const host = addressOf(facts, machine)
     const own = `http://${host}:2380`
     const flags = isOld
       ? { addr: `${host}:4001`, 'peer-addr': `${host}:7001` }
       : { 'initial-advertise-peer-urls': own, 'listen-peer-urls': own }
     return { kind: 'flags', machine, from: 0, flags }
   })
-  const changes = [...withToken(situation, machines), ...settings]
+  const changes = [...withToken(facts, machines), ...settings]
   const finding: Finding = {
     name: 'unreachable-peer-address',
     machine: first.machine,
@@ -39,7 +39,7 @@ export const loopbackAdvertised: Suspect = (situation, symptoms) => {
       : 'Give each an address of its own (--initial-advertise-peer-urls=http://ADDRESS:2380), and begin again with a new token.',
     explains: on(symptoms, ...machines),
     isProven: true,
-    cures: [{ kind: 'anew', changes }],
+    fixes: [{ kind: 'rebuild', changes }],
   }
   return [finding]
 }

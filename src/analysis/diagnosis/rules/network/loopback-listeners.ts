@@ -5,15 +5,15 @@ import { inTurn, startAgain, stopEtcd } from '../../fixes/fix.ts'
 import { on } from '../../symptom.ts'
 
 /** So many members listen for the others on their loopback address that there is no majority. */
-export const hiddenPeers: Suspect = (situation, symptoms) =>
+export const loopbackListeners: Suspect = (facts, symptoms) =>
   symptoms.flatMap((symptom): readonly Finding[] => {
-    if (symptom.kind !== 'no-quorum' || situation.edition === '0.4') return []
+    if (symptom.kind !== 'no-quorum' || facts.edition === '0.4') return []
     const { lineage } = symptom
-    const hidden = situation.starts.filter(
+    const hidden = facts.starts.filter(
       (one) => one.lineage === lineage && one.end === null && one.config.peerListen.every(isHidden),
     )
     const [first] = hidden
-    if (first === undefined || hidden.length * 2 < membersOf(situation, lineage).length) return []
+    if (first === undefined || hidden.length * 2 < membersOf(facts, lineage).length) return []
     if (hidden.length < 2) return []
     const machines = hidden.map(({ machine }) => machine)
     const place = first.config.peerListen.join(', ')
@@ -29,7 +29,7 @@ export const hiddenPeers: Suspect = (situation, symptoms) =>
         remedy: `Start every member with --listen-peer-urls=${flags['listen-peer-urls']}.`,
         explains: [...new Set([symptom, ...on(symptoms, ...machines)])],
         isProven: true,
-        cures: [inTurn([hidden.map(stopEtcd), [], hidden.map((one) => startAgain(one, flags))])],
+        fixes: [inTurn([hidden.map(stopEtcd), [], hidden.map((one) => startAgain(one, flags))])],
       },
     ]
   })

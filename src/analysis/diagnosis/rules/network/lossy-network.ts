@@ -1,14 +1,14 @@
 import type { Finding, Suspect } from '../../finding.ts'
-import { restless, sayAt } from '../../symptom.ts'
+import { formatTime, timingSymptoms } from '../../symptom.ts'
 
 /** So many lost packets are noticed by a cluster: each is sent again a fifth of a second later. */
 const MANY_LOST_PPM = 50_000
 
 /** A link that loses packets makes heartbeats late. */
-export const lossyNetwork: Suspect = (situation, symptoms) => {
-  const hurt = restless(symptoms)
-  return situation.faults.flatMap(({ does, at, seq }): readonly Finding[] => {
-    if (does.kind !== 'lose' || does.perMillion < MANY_LOST_PPM || hurt.length === 0) return []
+export const lossyNetwork: Suspect = (facts, symptoms) => {
+  const affected = timingSymptoms(symptoms)
+  return facts.faults.flatMap(({ does, at, seq }): readonly Finding[] => {
+    if (does.kind !== 'lose' || does.perMillion < MANY_LOST_PPM || affected.length === 0) return []
     const where =
       does.from === '*' && does.to === '*'
         ? 'between all machines'
@@ -16,13 +16,13 @@ export const lossyNetwork: Suspect = (situation, symptoms) => {
     return [
       {
         name: 'lossy-network',
-        machine: does.from === '*' ? (hurt[0]?.machine ?? '') : does.from,
+        machine: does.from === '*' ? (affected[0]?.machine ?? '') : does.from,
         at,
         seq,
-        sentence: `${does.perMillion / 10_000} % of all packets ${where.replaceAll('*', 'everybody')} have been lost since ${sayAt(at)}: heartbeats come late, and leaders are given up.`,
+        sentence: `${does.perMillion / 10_000} % of all packets ${where.replaceAll('*', 'everybody')} have been lost since ${formatTime(at)}: heartbeats come late, and leaders are given up.`,
         remedy: 'Mend the network: look at cables, cards and the load of the hosts in between.',
-        explains: hurt,
-        cures: [{ kind: 'now', moves: [{ afterUs: 0, does: { kind: 'heal' } }] }],
+        explains: affected,
+        fixes: [{ kind: 'now', moves: [{ afterUs: 0, does: { kind: 'heal' } }] }],
       },
     ]
   })

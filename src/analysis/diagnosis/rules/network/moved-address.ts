@@ -1,30 +1,30 @@
 import { seconds } from '../../../../base/time.ts'
 import type { MemberChange } from '../../../../etcd/client/member-change.ts'
-import type { Listed, Situation, Start } from '../../facts/facts.ts'
+import type { Listed, RunFacts, Start } from '../../facts/facts.ts'
 import { addressOf, hostOf, isLoopback, portOf, runningOn } from '../../facts/members.ts'
 import { isHeard, isHidden } from '../../facts/reachability.ts'
 import type { Finding, Suspect } from '../../finding.ts'
-import { type Cure, inTurn, memberMove, startAgain, stopEtcd } from '../../fixes/fix.ts'
-import { endings, sayAt } from '../../symptom.ts'
+import { type Fix, inTurn, memberMove, startAgain, stopEtcd } from '../../fixes/fix.ts'
+import { endings, formatTime } from '../../symptom.ts'
 
 /** The others cannot call a member at the address that the list has for it. */
-export const movedAddress: Suspect = (situation, symptoms) =>
+export const movedAddress: Suspect = (facts, symptoms) =>
   symptoms.flatMap((symptom): readonly Finding[] => {
-    const start = runningOn(situation, symptom.machine)
+    const start = runningOn(facts, symptom.machine)
     if (symptom.kind !== 'unheard' || start === undefined) return []
     const { machine, at, seq, listed } = symptom
-    if (isHeard(situation, listed, start)) return []
-    const facts = { machine, at, seq, explains: [symptom] }
+    if (isHeard(facts, listed, start)) return []
+    const common = { machine, at, seq, explains: [symptom] }
     const { peerUrls, peerListen } = start.config
     if (isLoopback(listed.url) || peerListen.every(isHidden)) {
       // Members of 0.4 that call themselves in place of another one panic.
       const later = symptoms.filter((one) => one.at >= at && /^(?:ended|no-quorum)$/.test(one.kind))
-      const wrecked = situation.edition === '0.4' ? later : []
+      const wrecked = facts.edition === '0.4' ? later : []
       const ended = endings(wrecked).map((one) => one.start)
       const explains = [symptom, ...wrecked]
-      return [{ ...facts, explains, ...hidden(situation, start, listed, ended) }]
+      return [{ ...common, explains, ...hidden(facts, start, listed, ended) }]
     }
-    const own = situation.addresses.get(machine) ?? []
+    const own = facts.addresses.get(machine) ?? []
     const hosts = [...own, hostOf(listed.url)]
     const isMoved = own[0] !== undefined && !own.includes(hostOf(listed.url))
     // It gives out what the list has: there is nothing to update.
@@ -34,44 +34,39 @@ export const movedAddress: Suspect = (situation, symptoms) =>
     const change: MemberChange = { kind: 'update', member: machine, hosts, peerUrls: urls }
     return [
       {
-        ...facts,
+        ...common,
         name: 'moved-address',
-        sentence: `The list has ${listed.url} for ${machine}, which has ${place} since ${sayAt(at)}. The others cannot call it; it works only as long as it calls them.`,
+        sentence: `The list has ${listed.url} for ${machine}, which has ${place} since ${formatTime(at)}. The others cannot call it; it works only as long as it calls them.`,
         remedy: `"member update" ${machine} to ${urls.join(', ')}. --initial-advertise-peer-urls is read at the first start only.`,
-        cures: [inTurn([[memberMove(situation, start.lineage, change)]])],
+        fixes: [inTurn([[memberMove(facts, start.lineage, change)]])],
       },
     ]
   })
 
-type Hidden = Pick<Finding, 'name' | 'sentence' | 'remedy' | 'cures'>
+type Hidden = Pick<Finding, 'name' | 'sentence' | 'remedy' | 'fixes'>
 
 /** A member that gives out its loopback address, or listens on it. */
-function hidden(
-  situation: Situation,
-  start: Start,
-  { url }: Listed,
-  ended: readonly Start[],
-): Hidden {
+function hidden(facts: RunFacts, start: Start, { url }: Listed, ended: readonly Start[]): Hidden {
   const { machine, lineage, byHand } = start
   const name = 'unreachable-peer-address'
   const sentence = isLoopback(url)
     ? `${machine} gave out ${url} as its peer address: there each of the others finds itself, not ${machine}.`
     : `${machine} listens for the others on ${start.config.peerListen.join(', ')}, where only ${machine} itself can call it.`
-  const own = addressOf(situation, machine)
-  if (situation.edition === '0.4') {
+  const own = addressOf(facts, machine)
+  if (facts.edition === '0.4') {
     const flags = { addr: `${own}:4001`, 'peer-addr': `${own}:7001` }
     return byHand === null
       ? {
           name,
           sentence,
           remedy: `Write "addr: $private_ipv4:4001" and "peer-addr: $private_ipv4:7001" into its cloud-config, and boot it again.`,
-          cures: [inTurn([[startAgain(start, flags)]]), withOthers(situation, start)],
+          fixes: [inTurn([[startAgain(start, flags)]]), withOthers(facts, start)],
         }
       : {
           name,
           sentence,
           remedy: `Start it with -addr=${flags.addr} and -peer-addr=${flags['peer-addr']}.`,
-          cures: [
+          fixes: [
             inTurn([
               [stopEtcd(start)],
               [startAgain(start, flags), ...ended.map((one) => startAgain(one))],
@@ -87,17 +82,17 @@ function hidden(
     peerUrls,
   }
   const flags = { 'listen-peer-urls': `http://0.0.0.0:${portOf(url)}` }
-  const update = isLoopback(url) ? [[memberMove(situation, lineage, change)]] : []
+  const update = isLoopback(url) ? [[memberMove(facts, lineage, change)]] : []
   return {
     name,
     sentence,
     remedy: `Start ${machine} with --listen-peer-urls=${flags['listen-peer-urls']}${isLoopback(url) ? `, and "member update" it to ${peerUrls[0]}` : ''}.`,
-    cures: [inTurn([...update, [stopEtcd(start)], [startAgain(start, flags)]])],
+    fixes: [inTurn([...update, [stopEtcd(start)], [startAgain(start, flags)]])],
   }
 }
 
 /** Starts an etcd again by its unit, and then the others, which may have called themselves meanwhile. */
-function withOthers({ starts }: Situation, start: Start): Cure {
+function withOthers({ starts }: RunFacts, start: Start): Fix {
   const others = starts.filter(({ end, machine }) => end === null && machine !== start.machine)
   return {
     kind: 'now',

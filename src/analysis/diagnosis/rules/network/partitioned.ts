@@ -1,13 +1,13 @@
 import { sayNames } from '../../../../base/text/name-list.ts'
 import type { Finding, Suspect } from '../../finding.ts'
 import { inTurn, startAgain } from '../../fixes/fix.ts'
-import { endings, on, sayAt } from '../../symptom.ts'
+import { endings, formatTime, on } from '../../symptom.ts'
 
 /** A fault of the network keeps somebody from everybody else. */
-export const cutOff: Suspect = (situation, symptoms) =>
+export const partitioned: Suspect = (facts, symptoms) =>
   endings(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
     // Whoever is cut off from the discovery service alone has a trouble of its own name.
-    const faults = [...situation.cut].filter(
+    const faults = [...facts.cut].filter(
       ([pair]) => pair.split('>').includes(machine) && !pair.includes('discovery'),
     )
     const [first] = faults.map(([, fact]) => fact).sort((a, b) => a.at - b.at)
@@ -19,10 +19,10 @@ export const cutOff: Suspect = (situation, symptoms) =>
         name: 'cut-off',
         machine,
         ...first,
-        sentence: `${machine} has been cut off from ${sayNames([...others])} since ${sayAt(first.at)}.`,
+        sentence: `${machine} has been cut off from ${sayNames([...others])} since ${formatTime(first.at)}.`,
         remedy: `Mend the network between them, then start the etcd of ${machine} again. A unit does so by itself.`,
         explains: on(symptoms, machine),
-        cures: [inTurn([[{ kind: 'heal' }], start.byHand === null ? [] : [startAgain(start)]])],
+        fixes: [inTurn([[{ kind: 'heal' }], start.byHand === null ? [] : [startAgain(start)]])],
       },
     ]
   })

@@ -1,23 +1,23 @@
-import type { Situation, Start } from '../../facts/facts.ts'
+import type { RunFacts, Start } from '../../facts/facts.ts'
 import { hostOf, isLoopback, membersOf, ownerOf, portOf } from '../../facts/members.ts'
 import type { Finding, Suspect } from '../../finding.ts'
 import { inTurn, startAgain, stopEtcd } from '../../fixes/fix.ts'
 
 /** The peer URL that a member gives out with a port at which it does not listen; undefined when it does. */
-function unheardUrl(situation: Situation, start: Start): string | undefined {
+function unheardUrl(facts: RunFacts, start: Start): string | undefined {
   const { machine, lineage, id, config } = start
   // After the first start the list counts, and not what is given out.
-  const listed = membersOf(situation, lineage).find((one) => one.id === id)
+  const listed = membersOf(facts, lineage).find((one) => one.id === id)
   const url = listed?.url ?? config.peerUrls[0] ?? ''
-  const isOwn = ownerOf(situation, url) === machine && !isLoopback(url)
+  const isOwn = ownerOf(facts, url) === machine && !isLoopback(url)
   const isHeard = config.peerListen.some((place) => portOf(place) === portOf(url))
   return isOwn && !isHeard && config.peerUrls.includes(url) ? url : undefined
 }
 
 /** Members listen for the others on one port, and give out another one. */
-export const portsDiffer: Suspect = (situation, symptoms) => {
-  const all = situation.starts.flatMap((start) => {
-    const url = start.end === null ? unheardUrl(situation, start) : undefined
+export const portsDiffer: Suspect = (facts, symptoms) => {
+  const all = facts.starts.flatMap((start) => {
+    const url = start.end === null ? unheardUrl(facts, start) : undefined
     return url === undefined ? [] : [{ start, url }]
   })
   return all.map(({ start, url }): Finding => {
@@ -39,7 +39,7 @@ export const portsDiffer: Suspect = (situation, symptoms) => {
           (one.kind === 'no-quorum' && one.lineage === lineage && isShared),
       ),
       isProven: true,
-      cures: [inTurn([[stopEtcd(start)], [startAgain(start, { 'listen-peer-urls': listen })]])],
+      fixes: [inTurn([[stopEtcd(start)], [startAgain(start, { 'listen-peer-urls': listen })]])],
     }
   })
 }

@@ -1,20 +1,18 @@
 import { saySpan } from '../../../../base/text/format-time.ts'
 import type { Micros } from '../../../../base/time.ts'
-import type { Situation, Start } from '../../facts/facts.ts'
+import type { RunFacts, Start } from '../../facts/facts.ts'
 import { runningIn } from '../../facts/members.ts'
 import type { Finding, Suspect } from '../../finding.ts'
-import { pace, withOtherPace } from '../../fixes/timeouts.ts'
-import { restless } from '../../symptom.ts'
+import { restartWithTimeouts, timeoutFlags } from '../../fixes/timeouts.ts'
+import { timingSymptoms } from '../../symptom.ts'
 
 /** Messages take so long that a leader is given up before it is heard. */
-export const slowNetwork: Suspect = (situation, symptoms) =>
-  restless(symptoms).flatMap((symptom): readonly Finding[] => {
+export const slowNetwork: Suspect = (facts, symptoms) =>
+  timingSymptoms(symptoms).flatMap((symptom): readonly Finding[] => {
     const { lineage } = symptom
-    const members = runningIn(situation, lineage)
+    const members = runningIn(facts, lineage)
     const pairs = members.flatMap((one, place) =>
-      members
-        .slice(place + 1)
-        .map((other) => ({ one, other, us: roundTrip(situation, one, other) })),
+      members.slice(place + 1).map((other) => ({ one, other, us: roundTrip(facts, one, other) })),
     )
     const [slowest] = pairs.sort((a, b) => b.us - a.us)
     if (slowest === undefined) return []
@@ -24,8 +22,8 @@ export const slowNetwork: Suspect = (situation, symptoms) =>
     if (slowest.us < leastUs) return []
     const { one, other, us } = slowest
     const { heartbeatUs, electionUs } = one.config
-    const [written, flags] = pace(situation, us)
-    const fault = situation.faults.find(({ does }) => does.kind === 'slow')
+    const [written, flags] = timeoutFlags(facts, us)
+    const fault = facts.faults.find(({ does }) => does.kind === 'slow')
     return [
       {
         name: 'slow-network',
@@ -35,13 +33,13 @@ export const slowNetwork: Suspect = (situation, symptoms) =>
         seq: fault?.seq ?? one.seq,
         sentence: `A message from ${one.machine} to ${other.machine} and back takes up to ${saySpan(us)}; heartbeats come every ${saySpan(heartbeatUs)}, and a leader that is not heard for ${saySpan(electionUs)} is given up.`,
         remedy: `Start every member with ${written}.`,
-        explains: restless(symptoms).filter((one) => one.lineage === lineage),
-        cures: [withOtherPace(members, flags)],
+        explains: timingSymptoms(symptoms).filter((one) => one.lineage === lineage),
+        fixes: [restartWithTimeouts(members, flags)],
       },
     ]
   })
 
-function roundTrip({ latencyUs, faults }: Situation, one: Start, other: Start): Micros {
+function roundTrip({ latencyUs, faults }: RunFacts, one: Start, other: Start): Micros {
   const [a, b] = [one.machine, other.machine]
   const slowed = faults.reduce((sum, { does }) => {
     if (does.kind !== 'slow') return sum

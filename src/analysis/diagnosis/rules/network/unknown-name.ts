@@ -6,13 +6,13 @@ import { on } from '../../symptom.ts'
 const isName = (host: string): boolean => /[a-z]/i.test(host)
 
 /** Members give out names that no name service knows. */
-export const unknownName: Suspect = (situation, symptoms) => {
-  const { starts, edition } = situation
+export const unknownName: Suspect = (facts, symptoms) => {
+  const { starts, edition } = facts
   const lost = starts.filter(
     ({ end, config: { peerUrls } }) =>
       end === null &&
       peerUrls.some(
-        (url) => isName(hostOf(url)) && !isLoopback(url) && ownerOf(situation, url) === undefined,
+        (url) => isName(hostOf(url)) && !isLoopback(url) && ownerOf(facts, url) === undefined,
       ),
   )
   const [first] = lost
@@ -20,7 +20,7 @@ export const unknownName: Suspect = (situation, symptoms) => {
   const urls = new Map(
     lost.map(({ machine, config }) => {
       const [url = ''] = config.peerUrls
-      return [url, `http://${addressOf(situation, machine)}:${portOf(url)}`]
+      return [url, `http://${addressOf(facts, machine)}:${portOf(url)}`]
     }),
   )
   const machines = [...new Set(lost.map(({ machine }) => machine))]
@@ -49,7 +49,7 @@ export const unknownName: Suspect = (situation, symptoms) => {
       ]),
     ],
     isProven: true,
-    cures: [{ kind: 'anew', changes }],
+    fixes: [{ kind: 'rebuild', changes }],
   }
   return [finding]
 }

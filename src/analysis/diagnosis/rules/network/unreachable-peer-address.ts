@@ -1,6 +1,6 @@
 import type { Diagnoser, KnownProblem } from '../../discovery/diagnosis.ts'
 import { oncePerMachine } from '../../discovery/once-per-machine.ts'
-import { type BarredPeer, barredPeers } from '../../facts/blocked-peers.ts'
+import { type BlockedPeer, blockedPeers } from '../../facts/blocked-peers.ts'
 
 /**
  * A machine gave out a peer address that leads nowhere from where another machine stands.
@@ -12,13 +12,13 @@ export const unreachablePeerAddress: Diagnoser = {
   name: 'unreachable-peer-address',
   find: (events) =>
     oncePerMachine(
-      barredPeers(events)
+      blockedPeers(events)
         .filter(({ why }) => why === 'no-route')
         .map(diagnose),
     ),
 }
 
-function diagnose({ machine, owner, address, evidence }: BarredPeer): KnownProblem {
+function diagnose({ machine, owner, address, evidence }: BlockedPeer): KnownProblem {
   return {
     name: 'unreachable-peer-address',
     machine: owner,

@@ -1,69 +1,69 @@
 import { sayNames } from '../../../../base/text/name-list.ts'
-import type { Situation } from '../../facts/facts.ts'
+import type { RunFacts } from '../../facts/facts.ts'
 import { lastOn, mainLineage, membersOf } from '../../facts/members.ts'
 import type { Finding, Suspect } from '../../finding.ts'
-import { joinAfresh } from '../../fixes/fix.ts'
+import { rejoinEmpty } from '../../fixes/fix.ts'
 import { beginWithOne, isListed } from '../../fixes/sequential-join.ts'
-import { on, type Symptom, sayAt } from '../../symptom.ts'
+import { formatTime, on, type Symptom } from '../../symptom.ts'
 
 /** A member runs on files that it has not written: another one's, its own of long ago, or damaged ones. */
-export const oddDisk: Suspect = (situation, symptoms) => {
-  const most = mostAreOld(situation, symptoms)
-  return most === undefined ? ofEach(situation, symptoms) : [most]
+export const badDataDir: Suspect = (facts, symptoms) => {
+  const most = mostAreOld(facts, symptoms)
+  return most === undefined ? ofEach(facts, symptoms) : [most]
 }
 
 /** More than half of a cluster got old copies: what only the others still know is outvoted. */
-function mostAreOld(situation: Situation, symptoms: readonly Symptom[]): Finding | undefined {
-  const lineage = mainLineage(situation)
-  const old = [...situation.odd].filter(([machine, { of }]) => of === machine)
+function mostAreOld(facts: RunFacts, symptoms: readonly Symptom[]): Finding | undefined {
+  const lineage = mainLineage(facts)
+  const old = [...facts.odd].filter(([machine, { of }]) => of === machine)
   const machines = old.map(([machine]) => machine)
   const [first] = old
-  const running = situation.starts.filter((one) => one.end === null && one.lineage === lineage)
-  const isMost = old.length * 2 > membersOf(situation, lineage).length
-  if (first === undefined || situation.edition === '0.4' || !isMost) return undefined
+  const running = facts.starts.filter((one) => one.end === null && one.lineage === lineage)
+  const isMost = old.length * 2 > membersOf(facts, lineage).length
+  if (first === undefined || facts.edition === '0.4' || !isMost) return undefined
   const [machine, { at, seq }] = first
   const witness = running.find((one) => !machines.includes(one.machine))
-  const facts = {
+  const common = {
     name: 'old-disk',
     machine,
     also: machines,
     at,
     seq,
-    sentence: `${sayNames(machines)} got old copies of their disks back at ${sayAt(at)}. They are the majority, so whatever was written after those copies were made is undone.`,
+    sentence: `${sayNames(machines)} got old copies of their disks back at ${formatTime(at)}. They are the majority, so whatever was written after those copies were made is undone.`,
     explains: [...on(symptoms, ...machines), ...symptoms.filter(({ kind }) => kind === 'violated')],
     isProven: true,
   }
   if (witness === undefined) {
     const remedy =
       'Write again what is missing. A backup of one moment is made by "etcdctl snapshot save".'
-    return { ...facts, remedy, cures: [] }
+    return { ...common, remedy, fixes: [] }
   }
   const others = running.filter((one) => one !== witness)
-  const { remedy, cures } = beginWithOne(situation, witness, others)
-  return { ...facts, remedy: `${witness.machine} still has it all. ${remedy}`, cures }
+  const { remedy, fixes } = beginWithOne(facts, witness, others)
+  return { ...common, remedy: `${witness.machine} still has it all. ${remedy}`, fixes }
 }
 
-const ofEach: Suspect = (situation, symptoms) =>
-  [...situation.odd].flatMap(([machine, { of, at, seq }]): readonly Finding[] => {
-    const start = lastOn(situation, machine)
-    if (start === undefined || start.at < at || situation.edition === '0.4') return []
-    const lineage = mainLineage(situation)
-    const isOnList = isListed(situation, lineage, start)
-    const facts = {
+const ofEach: Suspect = (facts, symptoms) =>
+  [...facts.odd].flatMap(([machine, { of, at, seq }]): readonly Finding[] => {
+    const start = lastOn(facts, machine)
+    if (start === undefined || start.at < at || facts.edition === '0.4') return []
+    const lineage = mainLineage(facts)
+    const isOnList = isListed(facts, lineage, start)
+    const common = {
       machine,
       at,
       seq,
       explains: [...on(symptoms, machine), ...symptoms.filter(({ kind }) => kind === 'violated')],
       isProven: true,
-      cures: [joinAfresh(situation, lineage, start, isOnList ? 'as-itself' : 'not-at-all')],
+      fixes: [rejoinEmpty(facts, lineage, start, isOnList ? 'as-itself' : 'not-at-all')],
     }
     const anew = `${isOnList ? `"member remove" ${machine}, "member add" it again,` : `"member add" ${machine},`} and start it with an empty data directory and --initial-cluster-state=existing.`
     if (of === null) {
       return [
         {
-          ...facts,
+          ...common,
           name: 'damaged-disk',
-          sentence: `The log on the disk of ${machine} has been damaged since ${sayAt(at)}: etcd does not start with it.`,
+          sentence: `The log on the disk of ${machine} has been damaged since ${formatTime(at)}: etcd does not start with it.`,
           remedy: `The others have all that it had. ${anew[0]?.toUpperCase()}${anew.slice(1)}`,
         },
       ]
@@ -71,16 +71,16 @@ const ofEach: Suspect = (situation, symptoms) =>
     if (of === machine) {
       return [
         {
-          ...facts,
+          ...common,
           name: 'old-disk',
-          sentence: `${machine} got an old copy of its disk back at ${sayAt(at)}: it has forgotten what it has agreed to since that copy was made, and the others rely on it.`,
+          sentence: `${machine} got an old copy of its disk back at ${formatTime(at)}: it has forgotten what it has agreed to since that copy was made, and the others rely on it.`,
           remedy: `Never put a copy back beside members that live. ${anew}`,
         },
       ]
     }
     return [
       {
-        ...facts,
+        ...common,
         name: 'copied-disk',
         sentence: `${machine} was started with a copy of the disk of ${of}: the data directory says who a member is, so now there are two of ${of}.`,
         remedy: `A newcomer needs no data, it gets all from the others: ${anew}`,

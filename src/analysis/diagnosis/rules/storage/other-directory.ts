@@ -3,13 +3,13 @@ import { inTurn, startAgain } from '../../fixes/fix.ts'
 import { endings, on } from '../../symptom.ts'
 
 /** A member is started beside its log, which lies in another directory. */
-export const otherDirectory: Suspect = (situation, symptoms) =>
+export const otherDirectory: Suspect = (facts, symptoms) =>
   endings(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
     const { config, at, seq } = start
-    const was = situation.starts.findLast(
+    const was = facts.starts.findLast(
       (one) => one.machine === machine && one.serving !== null && one.end !== null && one.at < at,
     )
-    const isLost = situation.lostDisks.some((disk) => disk.machine === machine && disk.at < at)
+    const isLost = facts.lostDisks.some((disk) => disk.machine === machine && disk.at < at)
     const isElsewhere = was !== undefined && was.config.dataDir !== config.dataDir
     if (!isElsewhere || isLost || config.onDisk !== '' || was.id === '') return []
     const { dataDir } = was.config
@@ -23,7 +23,7 @@ export const otherDirectory: Suspect = (situation, symptoms) =>
         remedy: `Start it with --data-dir=${dataDir}. Without that flag the directory follows the name.`,
         explains: on(symptoms, machine),
         isProven: true,
-        cures: [inTurn([[startAgain(start, { 'data-dir': dataDir })]])],
+        fixes: [inTurn([[startAgain(start, { 'data-dir': dataDir })]])],
       },
     ]
   })

@@ -1,5 +1,5 @@
 import type { Finding, Suspect } from '../../finding.ts'
-import { sayAt } from '../../symptom.ts'
+import { formatTime } from '../../symptom.ts'
 
 /** Two processes write into one data directory. */
 export const sharedDirectory: Suspect = ({ starts }, symptoms) =>
@@ -20,10 +20,10 @@ export const sharedDirectory: Suspect = ({ starts }, symptoms) =>
         machine,
         at,
         seq,
-        sentence: `Two etcds on ${machine} use one data directory, ${config.dataDir}: the second came at ${sayAt(at)}.`,
+        sentence: `Two etcds on ${machine} use one data directory, ${config.dataDir}: the second came at ${formatTime(at)}.`,
         remedy: 'Stop one of them, or give each a --data-dir of its own.',
         explains: symptoms.filter((one) => one.kind === 'violated' || one.machine === machine),
-        cures: [{ kind: 'anew', changes: [{ kind: 'flags', machine, from: at, flags }] }],
+        fixes: [{ kind: 'rebuild', changes: [{ kind: 'flags', machine, from: at, flags }] }],
       },
     ]
   })

@@ -1,31 +1,31 @@
-import type { Complaint, Situation } from '../../../facts/facts.ts'
+import type { FailedCommand, RunFacts } from '../../../facts/facts.ts'
 import { commandOf } from '../../../facts/rejected-requests.ts'
 import { inTurn } from '../../../fixes/fix.ts'
 import { type CommandFinding, retyped } from '../../../fixes/retry-command.ts'
 
 /** At least so many revisions exist: each write that a client was told of makes one. */
-export const revisionOf = ({ events }: Situation): number =>
+export const revisionOf = ({ events }: RunFacts): number =>
   events.filter(
     ({ event }) => event.kind === 'etcdctl.ended' && event.code === 0 && event.output === 'OK\n',
   ).length + 1
 
 /** A command names a revision that is forgotten, or one that has not come yet. */
-export function wrongRevision(situation: Situation, complaint: Complaint): CommandFinding {
-  const { args, output } = complaint
+export function wrongRevision(facts: RunFacts, command: FailedCommand): CommandFinding {
+  const { args, output } = command
   const name = 'compacted-revision'
   const isFuture = output.includes('future')
   const [verb, wanted] = args.filter((arg) => !arg.startsWith('-'))
   if (verb === 'compaction') {
-    const last = revisionOf(situation)
+    const last = revisionOf(facts)
     return {
       name,
       sentence: isFuture
-        ? `"${commandOf(complaint)}" is to forget what came before revision ${wanted}, and there have been fewer changes yet.`
-        : `"${commandOf(complaint)}" is to forget what came before revision ${wanted}, and that has been done already.`,
+        ? `"${commandOf(command)}" is to forget what came before revision ${wanted}, and there have been fewer changes yet.`
+        : `"${commandOf(command)}" is to forget what came before revision ${wanted}, and that has been done already.`,
       remedy: isFuture
         ? 'Name a revision that is there: "etcdctl endpoint status -w json" tells the last one.'
         : 'There is nothing to do. A later revision would forget more.',
-      cures: isFuture ? [inTurn([[retyped(complaint, [verb, `${last}`])]])] : [],
+      fixes: isFuture ? [inTurn([[retyped(command, [verb, `${last}`])]])] : [],
     }
   }
   const revision = /--rev=(\d+)/.exec(args.join(' '))?.[1] ?? 'it asks for'
@@ -33,10 +33,10 @@ export function wrongRevision(situation: Situation, complaint: Complaint): Comma
   return {
     name,
     sentence: isFuture
-      ? `"${commandOf(complaint)}" wants what is there at revision ${revision}, and there have been fewer changes yet.`
-      : `"${commandOf(complaint)}" wants what was there at revision ${revision}, and that has been forgotten by a compaction.`,
+      ? `"${commandOf(command)}" wants what is there at revision ${revision}, and there have been fewer changes yet.`
+      : `"${commandOf(command)}" wants what was there at revision ${revision}, and that has been forgotten by a compaction.`,
     remedy:
       'Read the keys as they are now, without --rev, and watch from the revision of that answer on.',
-    cures: [inTurn([[retyped(complaint, now)]])],
+    fixes: [inTurn([[retyped(command, now)]])],
   }
 }

@@ -1,7 +1,7 @@
 import type { EtcdConfigured } from '../../../../../etcd/shared/event.ts'
-import type { Situation, StartStep } from '../../../facts/facts.ts'
+import type { RunFacts, StartStep } from '../../../facts/facts.ts'
 import { hostOf, mainLineage, placeOf, portOf } from '../../../facts/members.ts'
-import { type Cure, type Flags, inTurn, startAgain, withFlags } from '../../../fixes/fix.ts'
+import { type Fix, type Flags, inTurn, startAgain, withFlags } from '../../../fixes/fix.ts'
 import type { Symptom } from '../../../symptom.ts'
 
 /** What a refused setting means, and the flags that mend it; no flags: nothing can be tried. */
@@ -13,12 +13,12 @@ interface Refusal {
   readonly remedy: string
   readonly flags?: Flags
   /** In place of flags where more than this machine has to change. */
-  readonly cures?: readonly Cure[]
+  readonly fixes?: readonly Fix[]
 }
 
 /** An etcd that refused its settings; `byHand` is the step that started it, if one did. */
 interface Refused {
-  readonly situation: Situation
+  readonly facts: RunFacts
   readonly machine: string
   readonly byHand: StartStep | null
   /** Null when it has not come so far as to read its settings. */
@@ -26,16 +26,16 @@ interface Refused {
 }
 
 /** Words of a refusal, and what they mean; undefined when they mean something else this time. */
-export interface KnownWords {
+export interface ErrorPattern {
   readonly words: RegExp
-  readonly tell: (refused: Refused, match: readonly string[]) => Refusal | undefined
+  readonly describe: (refused: Refused, match: readonly string[]) => Refusal | undefined
 }
 
 /** The value of a flag as a step or the user-data gave it, by flag, variable or option. */
-export function given({ situation, machine, byHand, config }: Refused, flag: string): string {
+export function given({ facts, machine, byHand, config }: Refused, flag: string): string {
   if (byHand === null) {
     const known = config === null ? '' : readBy(config, flag)
-    return known === '' ? written(situation, machine, flag) : known
+    return known === '' ? written(facts, machine, flag) : known
   }
   const variable = `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`
   const place =
@@ -44,7 +44,7 @@ export function given({ situation, machine, byHand, config }: Refused, flag: str
   return arg.includes('=') ? arg.slice(arg.indexOf('=') + 1) : (byHand?.env[variable] ?? '')
 }
 
-function written({ documents, addresses }: Situation, machine: string, flag: string): string {
+function written({ documents, addresses }: RunFacts, machine: string, flag: string): string {
   const variable = `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`
   const places = [`^\\s+${flag.replaceAll('-', '[-_]')}: *`, `\\s--?${flag}=`, `${variable}=`]
   const [own = '', other = own] = addresses.get(machine) ?? []
@@ -73,19 +73,19 @@ const withPort = (url: string, port: string): string =>
 /** The same for the list of members, where URLs lack their port there, too. */
 export function withPorts(refused: Refused): Flags {
   const cluster = given(refused, 'initial-cluster')
-  const mended = cluster
+  const corrected = cluster
     .split(',')
     .map((pair) => {
       const [name = '', url = ''] = pair.split('=')
       return `${name}=${withPort(url, '2380')}`
     })
     .join(',')
-  return cluster === '' || mended === cluster ? {} : { 'initial-cluster': mended }
+  return cluster === '' || corrected === cluster ? {} : { 'initial-cluster': corrected }
 }
 
 /** What somebody most likely meant; undefined when nobody can tell. */
-export function mendedValue(situation: Situation, flag: string, value: string): string | undefined {
-  if (flag === 'initial-cluster-state') return mainLineage(situation) === '' ? 'new' : 'existing'
+export function correctedValue(facts: RunFacts, flag: string, value: string): string | undefined {
+  if (flag === 'initial-cluster-state') return mainLineage(facts) === '' ? 'new' : 'existing'
   if (flag.endsWith('-urls')) {
     const port = flag.includes('peer') ? '2380' : '2379'
     const urls = value.split(',').map((url) => withPort(`http://${placeOf(url.trim())}`, port))
@@ -96,13 +96,13 @@ export function mendedValue(situation: Situation, flag: string, value: string): 
 }
 
 /** Flags with URLs that lack their scheme, with it: whoever forgot it once did so everywhere. */
-export const mendedUrls = (refused: Refused): Flags =>
+export const correctedUrls = (refused: Refused): Flags =>
   Object.fromEntries(
     URL_FLAGS.flatMap((flag) => {
       const value = given(refused, flag)
       if (!flag.endsWith('-urls') || value === '' || value.includes('://')) return []
-      const mended = mendedValue(refused.situation, flag, value)
-      return mended === undefined ? [] : [[flag, mended]]
+      const corrected = correctedValue(refused.facts, flag, value)
+      return corrected === undefined ? [] : [[flag, corrected]]
     }),
   )
 
@@ -113,31 +113,29 @@ export const peerFlags = (url: string): Flags => ({
 })
 
 /** The entry of a list that leads to a machine; undefined when none does. */
-export const entryOf = ({ situation, machine }: Refused, cluster: string): string | undefined =>
+export const entryOf = ({ facts, machine }: Refused, cluster: string): string | undefined =>
   cluster
     .split(',')
-    .find((pair) =>
-      (situation.addresses.get(machine) ?? []).includes(hostOf(pair.split('=')[1] ?? '')),
-    )
+    .find((pair) => (facts.addresses.get(machine) ?? []).includes(hostOf(pair.split('=')[1] ?? '')))
 
 /** An etcd that ended by itself, or never began. */
 export type Failed = Extract<Symptom, { readonly kind: 'ended' | 'not-started' }>
 
 /** Starts the etcd with other settings; whoever never was a member is made anew with them in its user-data. */
-export function curesBy({ starts }: Situation, symptom: Failed, flags: Flags): readonly Cure[] {
+export function restartFixes({ starts }: RunFacts, symptom: Failed, flags: Flags): readonly Fix[] {
   const { machine } = symptom
   const { byHand } = symptom.kind === 'ended' ? symptom.start : symptom
   if (byHand !== null) return [inTurn([[withFlags(byHand, flags)]])]
   const hasServed = starts.some((start) => start.machine === machine && start.serving !== null)
   return hasServed && symptom.kind === 'ended'
     ? [inTurn([[startAgain(symptom.start, flags)]])]
-    : [{ kind: 'anew', changes: [{ kind: 'flags', machine, from: 0, flags }] }]
+    : [{ kind: 'rebuild', changes: [{ kind: 'flags', machine, from: 0, flags }] }]
 }
 
 /** Gives all machines whose `--initial-cluster` has a text another one in its place, and makes them anew. */
-export const relisted = ({ starts }: Situation, find: string, put: string): readonly Cure[] => [
+export const relisted = ({ starts }: RunFacts, find: string, put: string): readonly Fix[] => [
   {
-    kind: 'anew',
+    kind: 'rebuild',
     changes: starts
       .filter(({ config }) => config.cluster.includes(find))
       .map(({ machine, config }) => {

@@ -1,14 +1,14 @@
 import { inTurn } from '../../../fixes/fix.ts'
-import { given, type KnownWords } from './flag-fixes.ts'
+import { type ErrorPattern, given } from './flag-fixes.ts'
 
 /**
  * What etcd 3.4 says of values that it understands and does not take. Source: etcd v3.4.23, embed/config.go,
  * etcdmain/config.go.
  */
-export const VALUE_WORDS: readonly KnownWords[] = [
+export const FLAG_VALUE_PATTERNS: readonly ErrorPattern[] = [
   {
     words: /--election-timeout\[(\d+)ms\] is too long/,
-    tell: ({ machine }, [, election]) => ({
+    describe: ({ machine }, [, election]) => ({
       name: 'wrong-value',
       sentence: `${machine} is to wait ${election} ms for a leader, and etcd takes 50000 at most.`,
       remedy:
@@ -18,7 +18,7 @@ export const VALUE_WORDS: readonly KnownWords[] = [
   },
   {
     words: /--(heartbeat-interval|election-timeout) must be >0/,
-    tell: ({ machine }, [, flag = '']) => ({
+    describe: ({ machine }, [, flag = '']) => ({
       name: 'wrong-value',
       sentence: `--${flag} of ${machine} is nothing at all, and every member needs one.`,
       remedy: 'Leave it out: 100 ms between heartbeats and 1000 ms until an election are usual.',
@@ -27,7 +27,7 @@ export const VALUE_WORDS: readonly KnownWords[] = [
   },
   {
     words: /unknown auto-compaction-mode "(.*?)"/,
-    tell: ({ machine }, [, mode]) => ({
+    describe: ({ machine }, [, mode]) => ({
       name: 'wrong-value',
       sentence: `${machine} is to compact by the mode "${mode}", and there are "periodic" and "revision" only.`,
       remedy: 'Write --auto-compaction-mode=periodic: then the retention is a time.',
@@ -36,7 +36,7 @@ export const VALUE_WORDS: readonly KnownWords[] = [
   },
   {
     words: /no space left on device/,
-    tell: ({ machine }) => ({
+    describe: ({ machine }) => ({
       name: 'full-disk',
       sentence: `The disk of ${machine} is full: etcd can write no new file, and does not start without one.`,
       remedy: 'Make room ("df -h" shows where), and start it again. Give etcd a disk of its own.',
@@ -44,7 +44,7 @@ export const VALUE_WORDS: readonly KnownWords[] = [
   },
   {
     words: /unknown level "(.*?)"/,
-    tell: ({ machine }, [, level]) => ({
+    describe: ({ machine }, [, level]) => ({
       name: 'wrong-value',
       sentence: `${machine} is to log at the level "${level}", which etcd does not know.`,
       remedy: 'Write --log-level=info, or debug, warn, error, panic or fatal.',
@@ -53,19 +53,19 @@ export const VALUE_WORDS: readonly KnownWords[] = [
   },
   {
     words: /'(.*?)' is not a valid flag/,
-    tell({ machine, byHand }, [, word = '']) {
+    describe({ machine, byHand }, [, word = '']) {
       const args = byHand?.args.filter((arg) => arg !== word) ?? []
       return {
         name: 'stray-word',
         sentence: `The word "${word}" stands alone on the command line of the etcd of ${machine}, which takes nothing but options.`,
         remedy: `Leave it out, or write it behind the option that it belongs to, in quotes if it has blanks.`,
-        cures: byHand === null ? [] : [inTurn([[{ ...byHand, args }]])],
+        fixes: byHand === null ? [] : [inTurn([[{ ...byHand, args }]])],
       }
     },
   },
   {
     words: /error querying DNS SRV records for (\S+)/,
-    tell(refused, [, service]) {
+    describe(refused, [, service]) {
       const name = given(refused, 'name') || 'default'
       const list = `${name}=${given(refused, 'initial-advertise-peer-urls')}`
       return {
@@ -79,7 +79,7 @@ export const VALUE_WORDS: readonly KnownWords[] = [
   {
     words:
       /error verifying flags, (?!conflicting|expected IP|--election-timeout\[\d+ms\] should)(.*?)\. See 'etcd --help'/,
-    tell({ machine }, [, why = '']) {
+    describe({ machine }, [, why = '']) {
       // Others know these words better.
       if (
         /invalid (?:boolean )?value|advertise-client-urls is required|multiple discovery/.test(why)

@@ -1,20 +1,19 @@
 import { addressOf, hostOf, mainLineage, ownerOf, portOf } from '../../../facts/members.ts'
-import { entryOf, given, type KnownWords, peerFlags, relisted } from './flag-fixes.ts'
+import { type ErrorPattern, entryOf, given, peerFlags, relisted } from './flag-fixes.ts'
 
 /**
  * What etcd 3.4 says when `--initial-cluster` does not fit to the member itself. Source: etcd v3.4.23,
  * etcdserver/config.go.
  */
-export const LIST_WORDS: readonly KnownWords[] = [
+export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
   {
     words: /couldn't find local name "(.*?)" in the initial cluster/,
-    tell(refused, [, name = '']) {
+    describe(refused, [, name = '']) {
       const entry = entryOf(refused, given(refused, 'initial-cluster'))
       const own = entry?.split('=')[0]
       const url = given(refused, 'initial-advertise-peer-urls')
       // Whoever joins has to be added first; that is told by another cause.
-      const isJoiner =
-        refused.config?.begins === 'existing' && mainLineage(refused.situation) !== ''
+      const isJoiner = refused.config?.begins === 'existing' && mainLineage(refused.facts) !== ''
       if (own === undefined && isJoiner) return undefined
       if (own === undefined && url !== '') {
         const list = `${given(refused, 'initial-cluster')},${name}=${url}`
@@ -35,9 +34,9 @@ export const LIST_WORDS: readonly KnownWords[] = [
   },
   {
     words: /--initial-cluster has \S*?=(\S+) but missing from --initial-advertise-peer-urls=(\S+)/,
-    tell(refused, [, listed = '', told = '']) {
-      const { situation, machine } = refused
-      const owner = ownerOf(situation, listed)
+    describe(refused, [, listed = '', advertised = '']) {
+      const { facts, machine } = refused
+      const owner = ownerOf(facts, listed)
       const own = entryOf(refused, given(refused, 'initial-cluster'))?.split('=')[0]
       if (owner !== undefined && owner !== machine && own !== undefined) {
         return {
@@ -47,22 +46,22 @@ export const LIST_WORDS: readonly KnownWords[] = [
           flags: { name: own },
         }
       }
-      if (listed === told.replace('http:', 'https:')) {
+      if (listed === advertised.replace('http:', 'https:')) {
         return {
           name: 'addresses-differ',
-          sentence: `--initial-cluster has https:// for ${machine}, and its peer address is ${told}: without certificates it speaks plain HTTP.`,
-          remedy: `Write ${told} for ${machine} into --initial-cluster of every machine, and empty the data directories of those that have run with the other one.`,
-          cures: relisted(situation, listed, told),
+          sentence: `--initial-cluster has https:// for ${machine}, and its peer address is ${advertised}: without certificates it speaks plain HTTP.`,
+          remedy: `Write ${advertised} for ${machine} into --initial-cluster of every machine, and empty the data directories of those that have run with the other one.`,
+          fixes: relisted(facts, listed, advertised),
         }
       }
-      const sentence = `--initial-cluster has ${listed} for ${machine}, and --initial-advertise-peer-urls says ${told}.`
-      const addresses = situation.addresses.get(machine) ?? []
-      if (!addresses.includes(hostOf(listed)) && addresses.includes(hostOf(told))) {
+      const sentence = `--initial-cluster has ${listed} for ${machine}, and --initial-advertise-peer-urls says ${advertised}.`
+      const addresses = facts.addresses.get(machine) ?? []
+      if (!addresses.includes(hostOf(listed)) && addresses.includes(hostOf(advertised))) {
         return {
           name: 'addresses-differ',
           sentence: `${sentence} The second is right.`,
-          remedy: `Write ${told} into --initial-cluster, on every machine, and begin again with empty disks.`,
-          cures: relisted(situation, listed, told),
+          remedy: `Write ${advertised} into --initial-cluster, on every machine, and begin again with empty disks.`,
+          fixes: relisted(facts, listed, advertised),
         }
       }
       return {
@@ -75,7 +74,7 @@ export const LIST_WORDS: readonly KnownWords[] = [
   },
   {
     words: /--initial-advertise-peer-urls has (\S+) but missing from --initial-cluster=(\S+)/,
-    tell(refused, [, told = '', whole = '']) {
+    describe(refused, [, advertised = '', whole = '']) {
       const name = whole.split('=')[0] ?? ''
       const listed = given(refused, 'initial-cluster')
         .split(',')
@@ -83,11 +82,11 @@ export const LIST_WORDS: readonly KnownWords[] = [
       const { machine } = refused
       return {
         name: 'addresses-differ',
-        sentence: `${machine} gives out ${told} as its peer address, and --initial-cluster does not have it.`,
+        sentence: `${machine} gives out ${advertised} as its peer address, and --initial-cluster does not have it.`,
         remedy:
           listed.length === 0
-            ? `Write ${told} into the entry of ${machine} in --initial-cluster.`
-            : `Give out what the list has: --initial-advertise-peer-urls=${listed.join(',')}; or write ${name}=${told} into the --initial-cluster of every machine.`,
+            ? `Write ${advertised} into the entry of ${machine} in --initial-cluster.`
+            : `Give out what the list has: --initial-advertise-peer-urls=${listed.join(',')}; or write ${name}=${advertised} into the --initial-cluster of every machine.`,
         ...(listed.length === 0
           ? {}
           : { flags: { 'initial-advertise-peer-urls': listed.join(',') } }),
@@ -96,7 +95,7 @@ export const LIST_WORDS: readonly KnownWords[] = [
   },
   {
     words: /failed to resolve \S+ to match --initial-cluster=/,
-    tell(refused) {
+    describe(refused) {
       const flags = ['initial-advertise-peer-urls', 'initial-cluster'].flatMap((flag) => {
         const value = given(refused, flag)
         return value === '' ? [] : [[flag, [...new Set(value.split(','))].join(',')] as const]
@@ -111,16 +110,16 @@ export const LIST_WORDS: readonly KnownWords[] = [
   },
   {
     words: /initial cluster (\S+) has duplicate url/,
-    tell({ situation, machine }, [, cluster = '']) {
+    describe({ facts, machine }, [, cluster = '']) {
       const owners = new Map(
-        situation.starts.map((start) => [start.config.name, addressOf(situation, start.machine)]),
+        facts.starts.map((start) => [start.config.name, addressOf(facts, start.machine)]),
       )
       const pairs = cluster.split(',').map((pair) => {
         const [name = '', url = ''] = pair.split('=')
         const owner = owners.get(name)
         return [name, owner === undefined ? url : `http://${owner}:${portOf(url)}`] as const
       })
-      const own = pairs.find(([, url]) => hostOf(url) === addressOf(situation, machine))?.[1]
+      const own = pairs.find(([, url]) => hostOf(url) === addressOf(facts, machine))?.[1]
       const list = pairs.map((pair) => pair.join('=')).join(',')
       return {
         name: 'one-address-for-all',

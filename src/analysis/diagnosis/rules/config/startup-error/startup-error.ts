@@ -5,17 +5,17 @@ import type { Finding, Suspect } from '../../../finding.ts'
 import { on } from '../../../symptom.ts'
 import { METADATA } from '../user-data.ts'
 import {
-  curesBy,
+  correctedUrls,
+  correctedValue,
+  type ErrorPattern,
   type Failed,
   given,
-  type KnownWords,
-  mendedUrls,
-  mendedValue,
+  restartFixes,
   URL_FLAGS,
   withPorts,
 } from './flag-fixes.ts'
-import { VALUE_WORDS } from './flag-value-errors.ts'
-import { LIST_WORDS } from './initial-cluster-errors.ts'
+import { FLAG_VALUE_PATTERNS } from './flag-value-errors.ts'
+import { INITIAL_CLUSTER_PATTERNS } from './initial-cluster-errors.ts'
 
 const CLIENT_PORT = { 'listen-client-urls': 'http://0.0.0.0:2379' } as const
 
@@ -32,13 +32,13 @@ const WITH_METADATA = `[Unit]\n${METADATA}[Service]\nEnvironmentFile=/run/metada
  * What etcd 3.4 says when it refuses its settings. Source: etcd v3.4.23, embed/config.go, etcdmain/config.go,
  * pkg/flags/flag.go, etcdserver/config.go.
  */
-const KNOWN: readonly KnownWords[] = [
-  ...LIST_WORDS,
-  ...VALUE_WORDS,
+const PATTERNS: readonly ErrorPattern[] = [
+  ...INITIAL_CLUSTER_PATTERNS,
+  ...FLAG_VALUE_PATTERNS,
   {
     words: /listen tcp (\S+): bind: cannot assign requested address/,
-    tell({ situation, machine, config }, [, place = '']) {
-      const all = situation.addresses.get(machine) ?? []
+    describe({ facts, machine, config }, [, place = '']) {
+      const all = facts.addresses.get(machine) ?? []
       const own = all.filter((address) => address !== hostOf(place)).join(' and ')
       const why = all.includes(hostOf(place))
         ? 'which its provider leads to it, and which no interface of it has'
@@ -62,7 +62,7 @@ const KNOWN: readonly KnownWords[] = [
   },
   {
     words: /listen tcp (\S+): bind: address already in use/,
-    tell: ({ machine, config }, [, place = '']) => ({
+    describe: ({ machine, config }, [, place = '']) => ({
       ...(isForBoth(config, portOf(place)) ? { flags: CLIENT_PORT } : {}),
       name: 'port-taken',
       sentence: isForBoth(config, portOf(place))
@@ -75,7 +75,7 @@ const KNOWN: readonly KnownWords[] = [
   },
   {
     words: /conflicting environment variable "?(ETCD_\w+)"? is shadowed/,
-    tell(refused, [, variable = '']) {
+    describe(refused, [, variable = '']) {
       const flag = variable.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-')
       const value = given(refused, flag)
       return {
@@ -88,8 +88,8 @@ const KNOWN: readonly KnownWords[] = [
   },
   {
     words: /--advertise-client-urls is required when --listen-client-urls is set/,
-    tell({ situation, machine }) {
-      const url = `http://${addressOf(situation, machine)}:2379`
+    describe({ facts, machine }) {
+      const url = `http://${addressOf(facts, machine)}:2379`
       return {
         name: 'not-advertised',
         sentence: `${machine} is told where to listen for clients, and not under which address they find it.`,
@@ -100,8 +100,8 @@ const KNOWN: readonly KnownWords[] = [
   },
   {
     words: /flag provided but not defined: -+(\S+)/,
-    tell(refused, [, flag = '']) {
-      const near = nearestName(flag, refused.situation.flags)
+    describe(refused, [, flag = '']) {
+      const near = nearestName(flag, refused.facts.flags)
       const isFree = near !== undefined && given(refused, near) === ''
       return {
         name: 'unknown-flag',
@@ -115,29 +115,29 @@ const KNOWN: readonly KnownWords[] = [
   },
   {
     words: /invalid (?:boolean )?value "(.*?)" for (?:flag )?-{0,2}(\S+?): (.*?)(?:\. See 'etcd|$)/,
-    tell(refused, [, value = '', setting = '', why = '']) {
-      const { situation, machine } = refused
+    describe(refused, [, value = '', setting = '', why = '']) {
+      const { facts, machine } = refused
       const flag = setting
         .replace(/^ETCD_/, '')
         .toLowerCase()
         .replaceAll('_', '-')
-      const mended = mendedValue(situation, flag, value)
+      const corrected = correctedValue(facts, flag, value)
       return {
         name: 'wrong-value',
         sentence: `The etcd of ${machine} does not understand ${setting}, which is "${value}": ${why}.`,
         remedy:
-          mended === undefined
+          corrected === undefined
             ? `Correct it; "etcd --help" says what --${flag} takes.`
-            : `Write ${mended}.`,
-        ...(mended === undefined
+            : `Write ${corrected}.`,
+        ...(corrected === undefined
           ? {}
-          : { flags: { ...mendedUrls(refused), ...withPorts(refused), [flag]: mended } }),
+          : { flags: { ...correctedUrls(refused), ...withPorts(refused), [flag]: corrected } }),
       }
     },
   },
   {
     words: /error setting up initial cluster: (.*)/,
-    tell(refused, [, why = '']) {
+    describe(refused, [, why = '']) {
       const cluster = given(refused, 'initial-cluster')
       const name = given(refused, 'name') || 'default'
       const list = `${name}=${cluster}`
@@ -169,7 +169,7 @@ const KNOWN: readonly KnownWords[] = [
   },
   {
     words: /address (\S+): (too many colons in address|missing port in address)/,
-    tell({ machine }, [, address = '', why]) {
+    describe({ machine }, [, address = '', why]) {
       const place = placeOf(address)
       return {
         name: 'wrong-value',
@@ -181,14 +181,14 @@ const KNOWN: readonly KnownWords[] = [
   },
   {
     words: /fail joining the cluster via given peers/,
-    tell(refused) {
+    describe(refused) {
       // Those that a token names are the business of others.
       if (given(refused, 'peers') === '') return undefined
-      const peers = refused.situation.starts
+      const peers = refused.facts.starts
         .filter(({ end, serving }) => end === null && serving !== null)
         .flatMap(({ config }) => config.peerUrls.map(placeOf))
-      const { machine, situation } = refused
-      if (peers.length === 0 && situation.starts[0]?.machine === machine) {
+      const { machine, facts } = refused
+      if (peers.length === 0 && facts.starts[0]?.machine === machine) {
         return {
           name: 'nobody-founds',
           isProven: false,
@@ -208,7 +208,7 @@ const KNOWN: readonly KnownWords[] = [
   },
   {
     words: /multiple discovery or bootstrap flags are set/,
-    tell: ({ machine }) => ({
+    describe: ({ machine }) => ({
       name: 'two-ways-to-begin',
       sentence: `${machine} is told its members twice: by --initial-cluster and by --discovery.`,
       remedy: 'Leave one of the two out.',
@@ -217,14 +217,14 @@ const KNOWN: readonly KnownWords[] = [
   },
   {
     words: /expected IP in URL for binding \((\w+:\/\/:\d+)\)/,
-    tell: ({ machine }, [, url = '']) => ({
+    describe: ({ machine }, [, url = '']) => ({
       name: 'empty-address',
       sentence: `The address on which ${machine} is to listen is empty ("${url}"): the variable in it has no value when etcd starts.`,
       remedy:
         'Below [Service] write "EnvironmentFile=/run/metadata/flatcar", and below [Unit] "Requires=coreos-metadata.service" and "After=coreos-metadata.service".',
-      cures: [
+      fixes: [
         {
-          kind: 'anew',
+          kind: 'rebuild',
           changes: [{ kind: 'user-data', machine, find: '[Service]\n', put: WITH_METADATA }],
         },
       ],
@@ -232,7 +232,7 @@ const KNOWN: readonly KnownWords[] = [
   },
   {
     words: /expected IP in URL for binding \((\S+)\)/,
-    tell: ({ machine }, [, url = '']) => ({
+    describe: ({ machine }, [, url = '']) => ({
       name: 'name-to-listen-on',
       sentence: `${machine} is to listen on ${url}, and etcd listens on addresses only, not on names.`,
       remedy: `Write 0.0.0.0 in place of ${hostOf(url)} in the flags with "listen"; those with "advertise" take names.`,
@@ -245,7 +245,7 @@ const KNOWN: readonly KnownWords[] = [
   {
     words:
       /--election-timeout\[(\d+)ms\] should be at least as 5 times as --heartbeat-interval\[(\d+)ms\]/,
-    tell: ({ machine }, [, election, heartbeat = '']) => ({
+    describe: ({ machine }, [, election, heartbeat = '']) => ({
       name: 'election-too-soon',
       sentence: `${machine} is to give a leader up after ${election} ms, and heartbeats come every ${heartbeat} ms.`,
       remedy: `Start every member with --election-timeout=${Number(heartbeat) * 10}: ten heartbeats.`,
@@ -254,7 +254,7 @@ const KNOWN: readonly KnownWords[] = [
   },
   {
     words: /open (\S+\.ya?ml): no such file or directory/,
-    tell: ({ machine }, [, file = '']) => ({
+    describe: ({ machine }, [, file = '']) => ({
       name: 'no-config-file',
       sentence: `The etcd of ${machine} is to read its settings from ${file}, and there is no such file.`,
       remedy: 'Write the file, or leave --config-file out: then flags and variables count.',
@@ -264,7 +264,7 @@ const KNOWN: readonly KnownWords[] = [
   {
     words:
       /KeyFile and CertFile|open (\S+): no such file or directory|must be provided for client url/,
-    tell: (refused, [, file]) => ({
+    describe: (refused, [, file]) => ({
       name: 'no-certificate',
       sentence: `The etcd of ${refused.machine} is to speak TLS, and ${file === undefined ? 'has no certificate' : `there is no ${file}`}.`,
       remedy: 'Put certificate and key there and name both, or write http:// in place of https://.',
@@ -296,21 +296,23 @@ export const REFUSED_SETTINGS: readonly string[] = [
 ]
 
 /** An etcd that refuses its settings says which, in words that not everybody understands. */
-export const refusedSetting: Suspect = (situation, symptoms) =>
+export const startupError: Suspect = (facts, symptoms) =>
   symptoms
     .filter((one): one is Failed => one.kind === 'ended' || one.kind === 'not-started')
     .flatMap((symptom): readonly Finding[] => {
       const { machine, at, seq } = symptom
       const { byHand, words } = symptom.kind === 'ended' ? symptom.start : symptom
       const config = symptom.kind === 'ended' ? symptom.start.config : null
-      for (const known of KNOWN) {
+      for (const known of PATTERNS) {
         const match = known.words.exec(words)
         if (match === null) continue
-        const refusal = known.tell({ situation, machine, byHand, config }, match)
+        const refusal = known.describe({ facts, machine, byHand, config }, match)
         if (refusal === undefined) continue
-        const { flags, cures: others, isProven = true, ...told } = refusal
-        const cures = others ?? (flags === undefined ? [] : curesBy(situation, symptom, flags))
-        return [{ ...told, machine, at, seq, explains: on(symptoms, machine), isProven, cures }]
+        const { flags, fixes: others, isProven = true, ...described } = refusal
+        const fixes = others ?? (flags === undefined ? [] : restartFixes(facts, symptom, flags))
+        return [
+          { ...described, machine, at, seq, explains: on(symptoms, machine), isProven, fixes },
+        ]
       }
       return []
     })
