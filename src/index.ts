@@ -14,7 +14,7 @@ export {
 } from './analysis/linearizability/v2-checker.ts'
 export { type ClientHistory, clientHistory } from './analysis/linearizability/v2-history.ts'
 export { checkKeysLinearizability } from './analysis/linearizability/v3-checker.ts'
-export { type Mistake, SimError } from './base/errors.ts'
+export { type Issue, SimError } from './base/errors.ts'
 export { days, hours, minutes, ms, type SimTime, seconds } from './base/time.ts'
 export { repeatRun } from './harness/run/determinism-check.ts'
 export type { Trouble } from './harness/run/fixes/verified-diagnoses.ts'

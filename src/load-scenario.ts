@@ -1,6 +1,6 @@
 import { closeSync, openSync, readFileSync, readSync, type Stats, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { refuse, SimError } from './base/errors.ts'
+import { SimError, throwIssue } from './base/errors.ts'
 import { textOfBytes } from './base/text/utf8.ts'
 import { type ReadScenario, readScenario } from './harness/scenario/parse.ts'
 import type { Scenario } from './harness/scenario/scenario.ts'
@@ -46,21 +46,21 @@ function readScenarioText(path: string, shownAs: string): string {
   } catch (thrown) {
     if (thrown instanceof SimError) throw thrown
     const why = thrown instanceof Error ? thrown.message : String(thrown)
-    return refuse({
+    return throwIssue({
       code: 'FILE_UNREADABLE',
       file: shownAs,
-      what: `The file cannot be read: ${why}.`,
-      remedy: 'Check its permissions, for example by `ls -l`.',
+      message: `The file cannot be read: ${why}.`,
+      hint: 'Check its permissions, for example by `ls -l`.',
     })
   }
 }
 
 function refuseLarge(shownAs: string, mebibytes: string): never {
-  return refuse({
+  return throwIssue({
     code: 'FILE_TOO_LARGE',
     file: shownAs,
-    what: `The file has ${mebibytes} MiB; a scenario has 1 MiB at most.`,
-    remedy: 'Name a scenario file, such as scenarios/new-cluster.yaml.',
+    message: `The file has ${mebibytes} MiB; a scenario has 1 MiB at most.`,
+    hint: 'Name a scenario file, such as scenarios/new-cluster.yaml.',
   })
 }
 
@@ -84,19 +84,19 @@ function readStream(path: string): string | undefined {
 function fileAt(path: string, shownAs: string): Stats {
   const found = lookAt(path)
   if (found === undefined) {
-    return refuse({
+    return throwIssue({
       code: 'FILE_MISSING',
       file: shownAs,
-      what: 'There is no such file.',
-      remedy: 'Check the path, or use a name such as new-cluster.',
+      message: 'There is no such file.',
+      hint: 'Check the path, or use a name such as new-cluster.',
     })
   }
   if (found.isDirectory()) {
-    return refuse({
+    return throwIssue({
       code: 'FILE_IS_FOLDER',
       file: shownAs,
-      what: 'This is a folder.',
-      remedy: 'Name one scenario file in it; only `etcdsim run` takes folders.',
+      message: 'This is a folder.',
+      hint: 'Name one scenario file in it; only `etcdsim run` takes folders.',
     })
   }
   return found

@@ -1,24 +1,50 @@
-/** One mistake of a person in what they wrote, with the place, the remedy and a stable code. */
-export interface Mistake {
-  /** `AREA_WHAT_IS_WRONG`. */
+/** An error prevents the input, or part of it, from being used. A warning does not. */
+export type Severity = 'error' | 'warning'
+
+/** The values that an issue is about, such as the unknown key and the suggested one. */
+export type IssueData = Readonly<Record<string, string | number | readonly string[]>>
+
+/** Replaces whole lines of a text. */
+export interface TextEdit {
+  /** First line to replace, counted from 1. */
+  readonly line: number
+  /** Number of lines to remove. */
+  readonly deleteCount: number
+  /** Lines to insert in their place, without line ends. */
+  readonly insert: readonly string[]
+}
+
+/**
+ * A problem in user input: a scenario, user-data, a command line or an API argument.
+ *
+ * `message` and `hint` are for people and may be reworded in any release. Programs should read `code`,
+ * `data` and `fix`.
+ */
+export interface Issue {
+  readonly severity: Severity
+  /** Stable identifier, such as `SCENARIO_UNKNOWN_KEY`. */
   readonly code: string
-  /** File as the person named it; absent when the text did not come from a file. */
+  /** The fields depend on `code`. Absent if the code and the location say everything. */
+  readonly data?: IssueData
+  /** The file as the user named it. Absent if the input did not come from a file. */
   readonly file?: string
-  /** Counted from 1; absent when the mistake has no place. */
+  /** Counted from 1. Absent if the issue has no location. */
   readonly line?: number
   /** Counted from 1. */
   readonly column?: number
-  /** What is wrong, quoting the offending text. A whole sentence. */
-  readonly what: string
-  /** What to do, one imperative sentence with a correct example. */
-  readonly remedy: string
-  /** The offending line with its neighbours and a caret, ready to print; absent without a text. */
+  /** What is wrong, as a full sentence that quotes the offending text. */
+  readonly message: string
+  /** How to correct it, as an imperative sentence. */
+  readonly hint: string
+  /** An edit of the input that resolves the issue, if the intent can be guessed. */
+  readonly fix?: TextEdit
+  /** A printable code frame: the offending line, the line before it and a caret. */
   readonly excerpt?: string
 }
 
 /**
- * Mistakes of a person: all of them at once, in the order of the file. The only error that the public API throws
- * by intention; the command ends with code 2 for it.
+ * Invalid user input, with all of its issues in file order. This is the only error that the public API
+ * throws deliberately; the CLI exits with code 2 for it.
  *
  * @example
  * ```ts
@@ -28,29 +54,29 @@ export interface Mistake {
  *   parseScenario('title: Nothing else', { file: 'my.yaml', read: () => undefined })
  * } catch (thrown) {
  *   if (!(thrown instanceof SimError)) throw thrown
- *   const codes = thrown.mistakes.map(({ code, line }) => `${code} in line ${line}`)
+ *   const codes = thrown.issues.map(({ code, line }) => `${code} in line ${line}`)
  * }
  * ```
  */
 export class SimError extends Error {
   /** At least one. */
-  readonly mistakes: readonly Mistake[]
+  readonly issues: readonly Issue[]
 
-  constructor(mistakes: readonly Mistake[]) {
-    super(mistakes.map(formatMistake).join('\n'))
+  constructor(issues: readonly Issue[]) {
+    super(issues.map(formatIssue).join('\n'))
     this.name = 'SimError'
-    this.mistakes = mistakes
+    this.issues = issues
   }
 }
 
-/** The one-line form: `file:line:column: what remedy [CODE]`. */
-export function formatMistake(mistake: Mistake): string {
-  const { file, line, column, what, remedy, code } = mistake
+/** The one-line form: `file:line:column: message hint [CODE]`. */
+export function formatIssue(issue: Issue): string {
+  const { file, line, column, message, hint, code } = issue
   const place = [file, line, column].filter((part) => part !== undefined).join(':')
-  return `${place === '' ? '' : `${place}: `}${what} ${remedy} [${code}]`
+  return `${place === '' ? '' : `${place}: `}${message} ${hint} [${code}]`
 }
 
-/** Throws a single mistake. */
-export function refuse(mistake: Mistake): never {
-  throw new SimError([mistake])
+/** Throws a `SimError` with a single error. */
+export function throwIssue(issue: Omit<Issue, 'severity'>): never {
+  throw new SimError([{ severity: 'error', ...issue }])
 }

@@ -1,4 +1,4 @@
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import type { Stamped } from '../../world/runtime/trace-record.ts'
 import { committedEntriesStay } from './committed-entries-durable.ts'
 import { exactlySizeMembers } from './discovery-size-respected.ts'
@@ -54,10 +54,10 @@ export function startChecks(
   for (const invariant of own) {
     const { name } = invariant
     if (all.some((known) => known.name === name)) {
-      refuse({
+      throwIssue({
         code: 'INVARIANT_NAME_TAKEN',
-        what: `Two invariants are called "${name}".`,
-        remedy: `Call yours otherwise, such as "my-${name}".`,
+        message: `Two invariants are called "${name}".`,
+        hint: `Call yours otherwise, such as "my-${name}".`,
       })
     }
     all.push(invariant)

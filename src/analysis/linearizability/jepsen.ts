@@ -1,5 +1,5 @@
 import { parseEDNString } from 'edn-data'
-import { type Mistake, SimError } from '../../base/errors.ts'
+import { type Issue, SimError } from '../../base/errors.ts'
 import type { RegisterCall, RegisterOperation } from './register.ts'
 
 /** One entry of a history of Jepsen. */
@@ -27,43 +27,45 @@ const LOG_LINE = /jepsen\.util - (\S+)\s+:(invoke|ok|fail|info)\s+:(\S+)\s*(.*)$
  * @throws {SimError} HISTORY_BAD_ENTRY for each entry that is none, HISTORY_EMPTY.
  */
 export function readJepsenHistory(text: string, file: string): readonly RegisterOperation[] {
-  const mistakes: Mistake[] = []
-  const entries = entriesOf(text, file, mistakes)
-  if (mistakes.length > 0) throw new SimError(mistakes)
-  const operations = operationsOf(entries, file, mistakes)
-  if (operations.length === 0 && mistakes.length === 0) {
-    mistakes.push({
+  const issues: Issue[] = []
+  const entries = entriesOf(text, file, issues)
+  if (issues.length > 0) throw new SimError(issues)
+  const operations = operationsOf(entries, file, issues)
+  if (operations.length === 0 && issues.length === 0) {
+    issues.push({
+      severity: 'error',
       code: 'HISTORY_EMPTY',
       file,
-      what: 'There is no operation in this history.',
-      remedy: `Name a file with entries such as ${EXAMPLE}.`,
+      message: 'There is no operation in this history.',
+      hint: `Name a file with entries such as ${EXAMPLE}.`,
     })
   }
-  if (mistakes.length > 0) throw new SimError(mistakes)
+  if (issues.length > 0) throw new SimError(issues)
   return operations
 }
 
 const EXAMPLE = '{:process 0, :type :invoke, :f :write, :value 3}'
 
-const bad = (file: string, line: number, what: string): Mistake => ({
+const bad = (file: string, line: number, message: string): Issue => ({
+  severity: 'error',
   code: 'HISTORY_BAD_ENTRY',
   file,
   line,
   column: 1,
-  what,
-  remedy: `Write it as in ${EXAMPLE}.`,
+  message,
+  hint: `Write it as in ${EXAMPLE}.`,
 })
 
-function entriesOf(text: string, file: string, mistakes: Mistake[]): readonly Entry[] {
+function entriesOf(text: string, file: string, issues: Issue[]): readonly Entry[] {
   const lines = text.split('\n').map((line, place) => ({ line: place + 1, text: line.trim() }))
   if (lines.some((line) => LOG_LINE.test(line.text))) return logEntries(lines)
   const whole = valueIn(text)
   if (Array.isArray(whole)) {
-    return whole.flatMap((value, place) => entryOf(value, { file, line: place + 1, mistakes }))
+    return whole.flatMap((value, place) => entryOf(value, { file, line: place + 1, issues }))
   }
   return lines.flatMap(({ line, text: one }) => {
     if (one === '' || one.startsWith(';')) return []
-    return entryOf(valueIn(one), { file, line, mistakes })
+    return entryOf(valueIn(one), { file, line, issues })
   })
 }
 
@@ -96,13 +98,13 @@ function logEntries(lines: readonly { readonly line: number; readonly text: stri
 
 function entryOf(
   value: unknown,
-  at: { readonly file: string; readonly line: number; readonly mistakes: Mistake[] },
+  at: { readonly file: string; readonly line: number; readonly issues: Issue[] },
 ): readonly Entry[] {
   const fields = (typeof value === 'object' ? value : null) as Record<string, unknown> | null
   const word = `${fields?.type}`.replace(/^:/, '')
   const type = TYPES.find((known) => known === word)
   if (fields === null || type === undefined || fields.process === undefined) {
-    at.mistakes.push(bad(at.file, at.line, 'This is no entry with a process and a type.'))
+    at.issues.push(bad(at.file, at.line, 'This is no entry with a process and a type.'))
     return []
   }
   const f = `${fields.f}`.replace(/^:/, '')
@@ -113,7 +115,7 @@ function entryOf(
 function operationsOf(
   entries: readonly Entry[],
   file: string,
-  mistakes: Mistake[],
+  issues: Issue[],
 ): readonly RegisterOperation[] {
   const open = new Map<string, { readonly entry: Entry; readonly calledAt: number }>()
   const operations: RegisterOperation[] = []
@@ -125,7 +127,7 @@ function operationsOf(
     if (call === 'none') return
     if (call === undefined) {
       const { line, f } = begun.entry
-      mistakes.push(bad(file, line, `"${f}" with this value is no operation on a register.`))
+      issues.push(bad(file, line, `"${f}" with this value is no operation on a register.`))
       return
     }
     operations.push({ ...call, process, calledAt: begun.calledAt, endedAt })

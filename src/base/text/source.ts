@@ -1,4 +1,4 @@
-import type { Mistake } from '../errors.ts'
+import type { Issue, Severity } from '../errors.ts'
 import { rememberLast } from '../memoize.ts'
 import { loneByte } from './utf8.ts'
 
@@ -27,11 +27,10 @@ export interface ExcerptOptions extends Place {
   readonly note?: string
 }
 
-/** What a mistake says, without its place. */
-export interface MistakeText {
-  readonly code: string
-  readonly what: string
-  readonly remedy: string
+/** An issue without its location. */
+export interface IssueText extends Pick<Issue, 'code' | 'data' | 'message' | 'hint' | 'fix'> {
+  /** `error` if omitted. */
+  readonly severity?: Severity
   /** Printed behind the caret of the excerpt. */
   readonly note?: string
 }
@@ -101,12 +100,12 @@ export function excerptAt(source: SourceText, options: ExcerptOptions): string {
   return rows.join('\n')
 }
 
-/** A mistake at a place: file, line, column and excerpt are filled in. */
-export function mistakeAt(source: SourceText, place: Place, text: MistakeText): Mistake {
-  const { code, what, remedy, note } = text
+/** Locates an issue: fills in its file, line, column and excerpt. */
+export function issueAt(source: SourceText, place: Place, text: IssueText): Issue {
+  const { note, ...issue } = text
   const { line, column } = place
   const excerpt = excerptAt(source, { line, column, ...(note === undefined ? {} : { note }) })
-  return { code, file: source.file, line, column, what, remedy, excerpt }
+  return { severity: 'error', ...issue, file: source.file, line, column, excerpt }
 }
 
 /** A piece of text safe to print inside a message: quoted, escaped, at most 60 characters. */

@@ -1,5 +1,5 @@
-import type { Mistake } from '../errors.ts'
-import { lineText, mistakeAt, type Place, type SourceText } from './source.ts'
+import type { Issue } from '../errors.ts'
+import { issueAt, lineText, type Place, type SourceText } from './source.ts'
 
 /** A block that is open before a line: keys or items may follow at its column. */
 export interface OpenBlock {
@@ -53,7 +53,7 @@ export type Belongs = (path: string, key: string) => boolean
  * The remedy moves it to the nearest block of its kind; `belongs` decides between the next one to the left
  * and to the right when it knows better.
  */
-export function misindented(source: SourceText, line: number, belongs?: Belongs): Mistake {
+export function misindented(source: SourceText, line: number, belongs?: Belongs): Issue {
   const text = lineText(source, line)
   const indent = indentOf(text)
   const open = openBlocks(source, line)
@@ -69,10 +69,10 @@ export function misindented(source: SourceText, line: number, belongs?: Belongs)
     nearest === undefined || nearest.last === '-' || own === '-'
       ? 'it lines up with the lines of its block'
       : `"${own}" stands below "${nearest.last}"`
-  return mistakeAt(source, at, {
+  return issueAt(source, at, {
     code: 'YAML_INDENTATION',
-    what: `The line is indented by ${count(indent, 'blank')}, which matches no open block.`,
-    remedy: `${verb} ${count(blanks, 'blank')}, so that ${beside}.`,
+    message: `The line is indented by ${count(indent, 'blank')}, which matches no open block.`,
+    hint: `${verb} ${count(blanks, 'blank')}, so that ${beside}.`,
     note: open.length === 0 ? 'no block is open here' : `open blocks, by blanks: ${note}`,
   })
 }
@@ -103,14 +103,14 @@ function blockFor(
 }
 
 /** The indentation is right, but a list has items and a map has keys, and this is the other. */
-function wrongKindOfLine(source: SourceText, at: Place, block: OpenBlock): Mistake {
+function wrongKindOfLine(source: SourceText, at: Place, block: OpenBlock): Issue {
   const isList = block.last === '-'
-  return mistakeAt(source, at, {
+  return issueAt(source, at, {
     code: 'YAML_INDENTATION',
-    what: isList
+    message: isList
       ? 'A list item must begin with "-" here, and the line does not.'
       : `A key must stand here, as "${block.last}" does above.`,
-    remedy: isList
+    hint: isList
       ? 'Begin the line with "- ", or indent it to where its key belongs.'
       : 'Write "key: value", or indent the line to where it belongs.',
   })

@@ -1,4 +1,4 @@
-import type { Mistake } from '../errors.ts'
+import type { Issue } from '../errors.ts'
 import type { Place } from './source.ts'
 
 /** A node of a YAML document, with the place where a person finds it. */
@@ -49,5 +49,5 @@ export interface YamlNull {
 /** The tree, and all mistakes in the order of the file. With mistakes the tree holds what could be read. */
 export interface YamlResult {
   readonly document: YamlNode
-  readonly mistakes: readonly Mistake[]
+  readonly issues: readonly Issue[]
 }

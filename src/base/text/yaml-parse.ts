@@ -9,9 +9,9 @@ import {
   parseDocument,
   type Scalar,
 } from 'yaml'
-import type { Mistake } from '../errors.ts'
+import type { Issue } from '../errors.ts'
 import { placeAt, quoteShort, type SourceText } from './source.ts'
-import { compareMistakes, explainYamlError, placedMistake, unreadableText } from './yaml-errors.ts'
+import { compareIssues, explainYamlError, issueAtOffset, unreadableText } from './yaml-errors.ts'
 import type { YamlEntry, YamlNode, YamlResult, YamlSpan } from './yaml-node.ts'
 
 /** No text of the largest size has so many without aliases, unless it is made of brackets. */
@@ -27,7 +27,7 @@ interface Reading {
   readonly anchors: Map<string, ParsedNode>
   /** Values that are being read, from the root inwards. */
   readonly open: Set<ParsedNode>
-  readonly mistakes: Mistake[]
+  readonly issues: Issue[]
   nodeCount: number
 }
 
@@ -35,20 +35,20 @@ interface Reading {
 export function readYaml(source: SourceText, maxLength: number): YamlResult {
   const nothing: YamlNode = { kind: 'null', at: spanOf(source, 0, 0) }
   const unreadable = unreadableText(source, maxLength)
-  if (unreadable !== undefined) return { document: nothing, mistakes: [unreadable] }
+  if (unreadable !== undefined) return { document: nothing, issues: [unreadable] }
   const document = parseSafely(source)
-  if (document === undefined) return { document: nothing, mistakes: [tooDeep(source, 0)] }
+  if (document === undefined) return { document: nothing, issues: [tooDeep(source, 0)] }
   const reading: Reading = {
     source,
     anchors: new Map(),
     open: new Set(),
-    mistakes: [],
+    issues: [],
     nodeCount: 0,
   }
   const root = readNode(reading, document.contents, 0)
-  for (const error of document.errors) reading.mistakes.push(explainYamlError(source, error))
-  for (const warning of document.warnings) reading.mistakes.push(explainYamlError(source, warning))
-  return { document: root, mistakes: withoutEchoes(reading.mistakes) }
+  for (const error of document.errors) reading.issues.push(explainYamlError(source, error))
+  for (const warning of document.warnings) reading.issues.push(explainYamlError(source, warning))
+  return { document: root, issues: withoutEchoes(reading.issues) }
 }
 
 /** The parser descends by calls: text that is nested beyond the stack ends as undefined, not as a crash. */
@@ -77,14 +77,14 @@ function isNestedTooDeep(text: string): boolean {
 }
 
 /** One slip often makes the parser stumble several times on the same line: the first one is kept. */
-function withoutEchoes(mistakes: readonly Mistake[]): Mistake[] {
-  const sorted = [...mistakes].sort(compareMistakes)
+function withoutEchoes(issues: readonly Issue[]): Issue[] {
+  const sorted = [...issues].sort(compareIssues)
   const lines = new Set<number>()
   let hasSyntax = false
-  return sorted.filter((mistake) => {
-    if (mistake.code === 'YAML_SYNTAX' && hasSyntax) return false
-    if (mistake.code !== 'YAML_DUPLICATE_KEY') hasSyntax = true
-    const line = mistake.line ?? 0
+  return sorted.filter((issue) => {
+    if (issue.code === 'YAML_SYNTAX' && hasSyntax) return false
+    if (issue.code !== 'YAML_DUPLICATE_KEY') hasSyntax = true
+    const line = issue.line ?? 0
     if (lines.has(line)) return false
     lines.add(line)
     return true
@@ -98,8 +98,8 @@ function readNode(reading: Reading, node: ParsedNode | null, depth: number): Yam
   const at = spanOf(source, from, to)
   reading.nodeCount += 1
   if (depth > MAX_DEPTH || reading.nodeCount > MAX_NODES) {
-    const mistake = depth > MAX_DEPTH ? tooDeep(source, from) : tooMany(source, from)
-    if (!reading.mistakes.some(({ code }) => code === mistake.code)) reading.mistakes.push(mistake)
+    const issue = depth > MAX_DEPTH ? tooDeep(source, from) : tooMany(source, from)
+    if (!reading.issues.some(({ code }) => code === issue.code)) reading.issues.push(issue)
     return { kind: 'null', at }
   }
   if (node === null) return { kind: 'null', at }
@@ -108,7 +108,7 @@ function readNode(reading: Reading, node: ParsedNode | null, depth: number): Yam
     if (target !== undefined && !reading.open.has(target)) {
       return { ...readNode(reading, target, depth + 1), at }
     }
-    reading.mistakes.push(idleAlias(source, from, { name: node.source, isWithin: !!target }))
+    reading.issues.push(idleAlias(source, from, { name: node.source, isWithin: !!target }))
     return { kind: 'null', at }
   }
   if (node.anchor !== undefined) anchors.set(node.anchor, node)
@@ -161,9 +161,9 @@ function readEntries(
     const value = readNode(reading, pair.value as ParsedNode | null, depth)
     const key = isScalar(keyNode) ? (keyNode.source ?? String(keyNode.value)) : undefined
     const first = key === undefined ? undefined : entries.get(key)
-    if (key === undefined) reading.mistakes.push(keyIsNoText(reading.source, keyAt))
+    if (key === undefined) reading.issues.push(keyIsNoText(reading.source, keyAt))
     else if (first !== undefined)
-      reading.mistakes.push(twice(reading.source, key, keyAt, first.keyAt))
+      reading.issues.push(twice(reading.source, key, keyAt, first.keyAt))
     else entries.set(key, { key, keyAt, value: placed(value, keyAt) })
   }
   return merged(entries)
@@ -194,19 +194,19 @@ function spanOf(source: SourceText, from: number, to: number): YamlSpan {
   return { from, to, ...placeAt(source, from) }
 }
 
-function tooDeep(source: SourceText, offset: number): Mistake {
-  return placedMistake(source, offset, {
+function tooDeep(source: SourceText, offset: number): Issue {
+  return issueAtOffset(source, offset, {
     code: 'YAML_TOO_DEEP',
-    what: `The document is nested deeper than ${MAX_DEPTH} levels.`,
-    remedy: 'Write it with fewer levels; a scenario needs six.',
+    message: `The document is nested deeper than ${MAX_DEPTH} levels.`,
+    hint: 'Write it with fewer levels; a scenario needs six.',
   })
 }
 
-function tooMany(source: SourceText, offset: number): Mistake {
-  return placedMistake(source, offset, {
+function tooMany(source: SourceText, offset: number): Issue {
+  return issueAtOffset(source, offset, {
     code: 'YAML_TOO_MANY',
-    what: `The document has more than ${MAX_NODES} values, each alias counted as what it stands for.`,
-    remedy: 'Write the values out, without aliases that multiply, or split the file.',
+    message: `The document has more than ${MAX_NODES} values, each alias counted as what it stands for.`,
+    hint: 'Write the values out, without aliases that multiply, or split the file.',
   })
 }
 
@@ -214,30 +214,30 @@ function idleAlias(
   source: SourceText,
   offset: number,
   { name, isWithin }: { readonly name: string; readonly isWithin: boolean },
-): Mistake {
-  return placedMistake(source, offset, {
+): Issue {
+  return issueAtOffset(source, offset, {
     code: 'YAML_ALIAS',
-    what: isWithin
+    message: isWithin
       ? `The alias ${quoteShort(`*${name}`)} stands within the very value it refers to.`
       : `The alias ${quoteShort(`*${name}`)} refers to nothing.`,
-    remedy: isWithin
+    hint: isWithin
       ? 'Write the value out instead.'
       : `Put the text in quotes, or mark a value before it with "&${name}".`,
   })
 }
 
-function keyIsNoText(source: SourceText, keyAt: YamlSpan): Mistake {
-  return placedMistake(source, keyAt.from, {
+function keyIsNoText(source: SourceText, keyAt: YamlSpan): Issue {
+  return issueAtOffset(source, keyAt.from, {
     code: 'YAML_SYNTAX',
-    what: 'A key is missing, or it is a list or a map.',
-    remedy: 'Write a name before the colon, for example "seed: 1".',
+    message: 'A key is missing, or it is a list or a map.',
+    hint: 'Write a name before the colon, for example "seed: 1".',
   })
 }
 
-function twice(source: SourceText, key: string, keyAt: YamlSpan, firstAt: YamlSpan): Mistake {
-  return placedMistake(source, keyAt.from, {
+function twice(source: SourceText, key: string, keyAt: YamlSpan, firstAt: YamlSpan): Issue {
+  return issueAtOffset(source, keyAt.from, {
     code: 'YAML_DUPLICATE_KEY',
-    what: `The key ${quoteShort(key)} is written twice; the first one is on line ${firstAt.line}.`,
-    remedy: `Remove one of the two, or move what is under both together.`,
+    message: `The key ${quoteShort(key)} is written twice; the first one is on line ${firstAt.line}.`,
+    hint: `Remove one of the two, or move what is under both together.`,
   })
 }

@@ -1,4 +1,4 @@
-import { type Mistake, SimError } from '../../base/errors.ts'
+import { type Issue, SimError } from '../../base/errors.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { BrokenFile } from './reporters/reporter.ts'
 import { type FoundFile, findFile, findFiles, openFile } from './scenario-files.ts'
@@ -15,7 +15,7 @@ export const openScenario = async (word: string): Promise<Scenario> =>
 export interface OpenedFiles {
   readonly scenarios: readonly Scenario[]
   readonly broken: readonly BrokenFile[]
-  readonly warnings: readonly Mistake[]
+  readonly warnings: readonly Issue[]
 }
 
 /**
@@ -30,13 +30,13 @@ export async function openScenarios(
 ): Promise<OpenedFiles> {
   const scenarios: Scenario[] = []
   const broken: BrokenFile[] = []
-  const warnings: Mistake[] = []
+  const warnings: Issue[] = []
   const attempt = async <T>(file: string, open: () => T | Promise<T>): Promise<T | undefined> => {
     try {
       return await open()
     } catch (thrown) {
       if (!(thrown instanceof SimError)) throw thrown
-      broken.push({ file, mistakes: thrown.mistakes })
+      broken.push({ file, issues: thrown.issues })
       return undefined
     }
   }

@@ -1,4 +1,4 @@
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
@@ -37,19 +37,19 @@ export const titleOf = ({ scenario, now, seed }: Simulation): string =>
 
 function momentIn({ endsAt, name }: Scenario, wish: SimTime | undefined): SimTime {
   if (wish === undefined || wish <= endsAt) return wish ?? endsAt
-  return refuse({
+  return throwIssue({
     code: 'CLI_AFTER_THE_END',
-    what: `The scenario ${name} ends at ${formatDuration(endsAt)}, before ${formatDuration(wish)}.`,
-    remedy: `Write an earlier time, such as \`--at ${formatDuration(endsAt)}\`.`,
+    message: `The scenario ${name} ends at ${formatDuration(endsAt)}, before ${formatDuration(wish)}.`,
+    hint: `Write an earlier time, such as \`--at ${formatDuration(endsAt)}\`.`,
   })
 }
 
 function refuseTrace(file: string): void {
   const saved = openTrace(file, {})
   if (saved === undefined) return
-  refuse({
+  throwIssue({
     code: 'CLI_TRACE_IS_NO_WORLD',
-    what: `"${file}" tells what has happened, and not all that each machine knew.`,
-    remedy: `Name its scenario, ${saved.scenario.file}, and \`--seed ${saved.seed}\`.`,
+    message: `"${file}" tells what has happened, and not all that each machine knew.`,
+    hint: `Name its scenario, ${saved.scenario.file}, and \`--seed ${saved.seed}\`.`,
   })
 }

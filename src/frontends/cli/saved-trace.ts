@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import type { Run } from '../../harness/run/run.ts'
 import { savedRun } from '../../harness/run/saved-run.ts'
 import { pathKind } from './path-kind.ts'
@@ -19,10 +19,10 @@ interface RunWish {
 export function openTrace(word: string, { seed, bug = [] }: RunWish): Run | undefined {
   if (!/\.ndjson(\.gz)?$/.test(word) || pathKind(word) !== 'file') return undefined
   if (seed !== undefined || bug.length > 0) {
-    refuse({
+    throwIssue({
       code: 'CLI_TRACE_IS_DONE',
-      what: `"${word}" is a run that has been made: it has its seed and its bugs.`,
-      remedy: 'Leave --seed and --bug out, or name the scenario.',
+      message: `"${word}" is a run that has been made: it has its seed and its bugs.`,
+      hint: 'Leave --seed and --bug out, or name the scenario.',
     })
   }
   const bytes = readFileSync(word)

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Mistake } from '../../base/errors.ts'
-import { refuse } from '../../base/errors.ts'
+import type { Issue } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import { likelyNames } from '../../base/text/suggest.ts'
 import { readStormWord } from '../../harness/fuzz/names.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
@@ -33,7 +33,7 @@ export async function openFile({ path, shownAs }: FoundFile): Promise<OpenedFile
 /** A scenario with what its writer should look at again. */
 export interface OpenedFile {
   readonly scenario: Scenario
-  readonly warnings: readonly Mistake[]
+  readonly warnings: readonly Issue[]
 }
 
 /** The stories that come with the package, each under its name. */
@@ -53,11 +53,11 @@ export function findFiles(word: string): readonly FoundFile[] {
   if (names.length > 0) {
     return names.map((name) => ({ path: join(word, name), shownAs: join(word, name) }))
   }
-  return refuse({
+  return throwIssue({
     code: 'CLI_EMPTY_FOLDER',
     file: word,
-    what: 'There is no scenario in this folder.',
-    remedy: 'Name a folder with .yaml files, such as scenarios.',
+    message: 'There is no scenario in this folder.',
+    hint: 'Name a folder with .yaml files, such as scenarios.',
   })
 }
 
@@ -65,11 +65,11 @@ function namesIn(folder: string, word: string): readonly string[] {
   try {
     return filesIn(folder)
   } catch (thrown) {
-    return refuse({
+    return throwIssue({
       code: 'CLI_UNREADABLE_FOLDER',
       file: word,
-      what: `The folder cannot be read: ${thrown instanceof Error ? thrown.message : thrown}.`,
-      remedy: 'Check its permissions.',
+      message: `The folder cannot be read: ${thrown instanceof Error ? thrown.message : thrown}.`,
+      hint: 'Check its permissions.',
     })
   }
 }
@@ -108,18 +108,18 @@ export function findFile(word: string): FoundFile {
   const likely = likelyNames(name, known).map((one) => `"${one}"`)
   const question =
     likely.length === 0 ? 'Name a file or a story' : `Did you mean ${likely.join(' or ')}`
-  return refuse({
+  return throwIssue({
     code: 'CLI_NO_SCENARIO',
-    what: `There is no file "${shortened(word)}", and no scenario of that name.`,
-    remedy: `${question}${likely.length === 0 ? '.' : '?'} \`walk\` lists all stories.`,
+    message: `There is no file "${shortened(word)}", and no scenario of that name.`,
+    hint: `${question}${likely.length === 0 ? '.' : '?'} \`walk\` lists all stories.`,
   })
 }
 
 function refuseFolder(word: string): never {
-  return refuse({
+  return throwIssue({
     code: 'CLI_NO_FOLDER',
-    what: `There is no folder "${word}" here.`,
-    remedy: 'The stories that come with etcdsim are run by --packaged.',
+    message: `There is no folder "${word}" here.`,
+    hint: 'The stories that come with etcdsim are run by --packaged.',
   })
 }
 

@@ -1,5 +1,5 @@
 import { appendFileSync, writeFileSync } from 'node:fs'
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 
 /** How a file is to be written. */
 export interface Writing {
@@ -30,10 +30,10 @@ function attempt({ path, example }: Writing, write: () => void): void {
   try {
     write()
   } catch (thrown) {
-    refuse({
+    throwIssue({
       code: 'CLI_CANNOT_WRITE',
-      what: `"${path}" cannot be written: ${thrown instanceof Error ? thrown.message : thrown}.`,
-      remedy: `Name a file in a folder that exists, such as \`${example}\`.`,
+      message: `"${path}" cannot be written: ${thrown instanceof Error ? thrown.message : thrown}.`,
+      hint: `Name a file in a folder that exists, such as \`${example}\`.`,
     })
   }
 }

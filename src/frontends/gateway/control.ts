@@ -1,5 +1,6 @@
 import type { Server } from 'node:http'
-import { refuse } from '../../base/errors.ts'
+import type { Issue } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import type { SimTime } from '../../base/time.ts'
 import { momentOf } from '../../harness/run/view/state.ts'
 import { namesGiven, parseSteps } from '../../harness/scenario/parse-steps.ts'
@@ -121,10 +122,10 @@ class Control {
 
   private fork(): Answer {
     if (this.copies.size >= MOST_COPIES) {
-      refuse({
+      throwIssue({
         code: 'CONTROL_TOO_MANY_COPIES',
-        what: `There are ${MOST_COPIES} copies of the world already.`,
-        remedy: 'Go back to one of them, such as {"to": 1}: that uses none up.',
+        message: `There are ${MOST_COPIES} copies of the world already.`,
+        hint: 'Go back to one of them, such as {"to": 1}: that uses none up.',
       })
     }
     const copy = this.gateway.session.fork()
@@ -150,10 +151,10 @@ class Control {
   private refuseCopy(to: unknown): never {
     const { size } = this.copies
     const known = size > 1 ? `a number from 1 to ${size}` : '1'
-    return refuse({
+    return throwIssue({
       code: 'CONTROL_UNKNOWN_COPY',
-      what: `There is no copy ${JSON.stringify(to).slice(0, 60)} of the world.`,
-      remedy: `${size === 0 ? 'Make' : `Use ${known}, or make`} one by POST /_sim/fork.`,
+      message: `There is no copy ${JSON.stringify(to).slice(0, 60)} of the world.`,
+      hint: `${size === 0 ? 'Make' : `Use ${known}, or make`} one by POST /_sim/fork.`,
     })
   }
 }
@@ -161,23 +162,25 @@ class Control {
 /** Answers find their way to the clients outside by such names. */
 function checkName(name: string): void {
   if (!/^outside-\d+$/.test(name)) return
-  refuse({
+  throwIssue({
     code: 'CONTROL_NAME_TAKEN',
-    what: `"${name}" is a name for requests from outside.`,
-    remedy: 'Give the step another name, such as `as: first-read`, or leave "as" out.',
+    message: `"${name}" is a name for requests from outside.`,
+    hint: 'Give the step another name, such as `as: first-read`, or leave "as" out.',
   })
 }
 
-const OWN_PACE = {
+const OWN_PACE: Issue = {
+  severity: 'error',
   code: 'CONTROL_OWN_PACE',
-  what: 'Time passes by itself in this world.',
-  remedy: 'Wait, or serve it anew with `--pace manual`.',
+  message: 'Time passes by itself in this world.',
+  hint: 'Wait, or serve it anew with `--pace manual`.',
 }
 
-const CUT_SHORT = {
+const CUT_SHORT: Issue = {
+  severity: 'error',
   code: 'CONTROL_CUT_SHORT',
-  what: 'The world was reset before this time had passed.',
-  remedy: 'Send it again, for the world as it is now.',
+  message: 'The world was reset before this time had passed.',
+  hint: 'Send it again, for the world as it is now.',
 }
 
 /** What can be asked, as commands to copy. */

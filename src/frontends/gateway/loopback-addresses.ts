@@ -1,4 +1,4 @@
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { furtherStorages } from '../../world/runtime/hosts.ts'
 
@@ -75,18 +75,18 @@ function blockAfter(base: string): string {
   if (isBlock && Number(second) <= 255 && Number(third) <= 254) {
     return `127.${second}.${Number(third) + 1}`
   }
-  return refuse({
+  return throwIssue({
     code: 'GATEWAY_BAD_BASE',
-    what: `"${base}" is not the beginning of a loopback address: 127 and two more numbers, the last one at most 254.`,
-    remedy: `Write three numbers, such as ${DEFAULT_BASE} or 127.0.4.`,
+    message: `"${base}" is not the beginning of a loopback address: 127 and two more numbers, the last one at most 254.`,
+    hint: `Write three numbers, such as ${DEFAULT_BASE} or 127.0.4.`,
   })
 }
 
 function refuseCrowd(count: number): never {
-  refuse({
+  throwIssue({
     code: 'GATEWAY_TOO_MANY_MACHINES',
-    what: `The scenario has ${count} machines; one block of loopback addresses holds ${MOST_MACHINES}.`,
-    remedy: `Leave out machines until there are ${MOST_MACHINES} at most.`,
+    message: `The scenario has ${count} machines; one block of loopback addresses holds ${MOST_MACHINES}.`,
+    hint: `Leave out machines until there are ${MOST_MACHINES} at most.`,
   })
 }
 

@@ -5,7 +5,7 @@ import {
   type ServerResponse,
 } from 'node:http'
 import type { AddressInfo, Server, Socket } from 'node:net'
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import type { OpenPort } from '../../world/runtime/view.ts'
 import {
   answerAlone,
@@ -201,22 +201,22 @@ function refusePort(address: string, port: number, error: NodeJS.ErrnoException)
   const place = `${address}:${port}`
   switch (error.code) {
     case 'EADDRINUSE':
-      return refuse({
+      return throwIssue({
         code: 'GATEWAY_PORT_TAKEN',
-        what: `Another program listens on ${place}.`,
-        remedy: 'End it, or choose another block of addresses, such as `--base 127.0.7`.',
+        message: `Another program listens on ${place}.`,
+        hint: 'End it, or choose another block of addresses, such as `--base 127.0.7`.',
       })
     case 'EADDRNOTAVAIL':
-      return refuse({
+      return throwIssue({
         code: 'GATEWAY_NO_ADDRESS',
-        what: `This system has no address ${address}: some have 127.0.0.1 only.`,
-        remedy: `Add it first, as in \`sudo ifconfig lo0 alias ${address}\`.`,
+        message: `This system has no address ${address}: some have 127.0.0.1 only.`,
+        hint: `Add it first, as in \`sudo ifconfig lo0 alias ${address}\`.`,
       })
     default:
-      return refuse({
+      return throwIssue({
         code: 'GATEWAY_CANNOT_LISTEN',
-        what: `Nothing can listen on ${place}: ${error.message}.`,
-        remedy: 'Choose another block of addresses, such as `--base 127.0.7`.',
+        message: `Nothing can listen on ${place}: ${error.message}.`,
+        hint: 'Choose another block of addresses, such as `--base 127.0.7`.',
       })
   }
 }

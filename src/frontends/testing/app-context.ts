@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { TraceEvent } from '../../world/trace/event.ts'
 
@@ -72,10 +72,10 @@ export const currentLife = (): Life | undefined => lives.getStore()
 
 /** @throws {SimError} TESTING_NO_LIVE_CODE. */
 export function refuseOutside(): never {
-  return refuse({
+  return throwIssue({
     code: 'TESTING_NO_LIVE_CODE',
-    what: 'A client of the simulated cluster is used outside of live().',
-    remedy: 'Use it in the code that world.live() runs; between such runs there is world.ask().',
+    message: 'A client of the simulated cluster is used outside of live().',
+    hint: 'Use it in the code that world.live() runs; between such runs there is world.ask().',
   })
 }
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
@@ -48,10 +48,10 @@ export function clusterOf(size: number, edition: Edition): Scenario {
 
 function buildCluster(size: number, edition: Edition): Scenario {
   if (!Number.isInteger(size) || size < 1 || size > MOST) {
-    refuse({
+    throwIssue({
       code: 'TESTING_BAD_SIZE',
-      what: `A cluster cannot have ${size} members.`,
-      remedy: `Give a whole number from 1 to ${MOST}, such as 3, or a scenario of your own.`,
+      message: `A cluster cannot have ${size} members.`,
+      hint: `Give a whole number from 1 to ${MOST}, such as 3, or a scenario of your own.`,
     })
   }
   const { token, file, boots } = EDITIONS[edition]
@@ -81,10 +81,10 @@ export function urlOf({ machines, edition }: Scenario, name: string): string {
     return `http://${machine.privateIpv4 || machine.publicIpv4}:${EDITIONS[edition].port}`
   }
   const known = machines.map((one) => one.name).join(', ')
-  return refuse({
+  return throwIssue({
     code: 'TESTING_UNKNOWN_MACHINE',
-    what: `No machine is called "${name}".`,
-    remedy: `Use one of ${known}.`,
+    message: `No machine is called "${name}".`,
+    hint: `Use one of ${known}.`,
   })
 }
 

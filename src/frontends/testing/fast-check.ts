@@ -5,7 +5,7 @@
  */
 
 import fc from 'fast-check'
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import { ms, type SimTime, seconds } from '../../base/time.ts'
 import type { Intervention } from '../../world/runtime/action.ts'
 import { DrawnFaults } from './fault-arbitrary.ts'
@@ -164,10 +164,10 @@ const numbered = (count: number): readonly string[] =>
   Array.from({ length: count }, (_, place) => `m${place + 1}`)
 
 function refuseFaults(hosts: readonly string[], kinds: readonly string[]): never {
-  return refuse({
+  return throwIssue({
     code: 'TESTING_NO_FAULT',
-    what: `No fault of ${kinds.join(', ') || 'no kind'} can strike ${hosts.join(', ') || 'no host'}.`,
-    remedy: 'Name machines, or a kind such as partition.',
+    message: `No fault of ${kinds.join(', ') || 'no kind'} can strike ${hosts.join(', ') || 'no host'}.`,
+    hint: 'Name machines, or a kind such as partition.',
   })
 }
 

@@ -1,4 +1,4 @@
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import { minutes } from '../../base/time.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { parseSteps } from '../../harness/scenario/parse-steps.ts'
@@ -117,9 +117,9 @@ function hearCommand(run: Simulation, id: string): Hearing {
 const unanswered = (failure: string): Answer => ({ status: 0, headers: [], body: '', failure })
 
 function refuseToAsk(step: AskStep | EtcdctlStep): never {
-  return refuse({
+  return throwIssue({
     code: 'TESTING_NO_QUESTION',
-    what: `${JSON.stringify(step)} asks for nothing.`,
-    remedy: 'Use world.run.apply() for what is done to the world, such as { kind: "heal" }.',
+    message: `${JSON.stringify(step)} asks for nothing.`,
+    hint: 'Use world.run.apply() for what is done to the world, such as { kind: "heal" }.',
   })
 }

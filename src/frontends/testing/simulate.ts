@@ -1,6 +1,6 @@
 import type { Invariant } from '../../analysis/invariants/invariant.ts'
 import { INVARIANTS } from '../../analysis/invariants/registry.ts'
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import { nearestName } from '../../base/text/suggest.ts'
 import type { SimTime } from '../../base/time.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
@@ -118,9 +118,9 @@ function checkAllowed({ allow = [], invariants = [] }: WorldOptions): void {
   const unknown = allow.find((name) => !known.includes(name))
   if (unknown === undefined) return
   const close = nearestName(unknown, known)
-  refuse({
+  throwIssue({
     code: 'TESTING_UNKNOWN_INVARIANT',
-    what: `No invariant is called "${unknown}".`,
-    remedy: `${close === undefined ? '' : `Did you mean "${close}"? `}Use one of ${known.join(', ')}.`,
+    message: `No invariant is called "${unknown}".`,
+    hint: `${close === undefined ? '' : `Did you mean "${close}"? `}Use one of ${known.join(', ')}.`,
   })
 }

@@ -4,7 +4,7 @@ import {
 } from '../../analysis/linearizability/v2-checker.ts'
 import { clientHistory } from '../../analysis/linearizability/v2-history.ts'
 import { checkKeysLinearizability } from '../../analysis/linearizability/v3-checker.ts'
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import { minutes, type SimTime, seconds } from '../../base/time.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { currentLife, type Life, refuseOutside, runInLife } from './app-context.ts'
@@ -256,19 +256,19 @@ export class World {
 
   private refuseOldEdition(): void {
     if (this.run.scenario.edition !== '0.4') return
-    refuse({
+    throwIssue({
       code: 'TESTING_NO_VERSION_3',
-      what: 'The members of edition 0.4 have no keys of version 3.',
-      remedy: "Use fetch with world.url(), or a cluster of edition '3.4'.",
+      message: 'The members of edition 0.4 have no keys of version 3.',
+      hint: "Use fetch with world.url(), or a cluster of edition '3.4'.",
     })
   }
 
   private refuseInLive(word: string): void {
     if (currentLife() === undefined && !this.stage.isBusy) return
-    refuse({
+    throwIssue({
       code: 'TESTING_LIVE_CODE',
-      what: `world.${word}() lets time pass, while code runs on the machines.`,
-      remedy: 'Use fetch and timers in the code, or await live() first.',
+      message: `world.${word}() lets time pass, while code runs on the machines.`,
+      hint: 'Use fetch and timers in the code, or await live() first.',
     })
   }
 }

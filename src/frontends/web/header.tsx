@@ -1,10 +1,10 @@
 import { signal, useSignal } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
+import type { Issue } from '../../base/errors.ts'
 import { twinOf } from '../../harness/scenario/lessons.ts'
 import { Save } from './export-dialog.tsx'
 import { sayFault } from './fault.ts'
 import { lens } from './machine-view.ts'
-import type { Flaw } from './play.ts'
 import { load, openFile, playSeed, switchTo, takeBack, takeBackCommands } from './player.ts'
 import { ask, asTold, isEdited, lessons, reel, sayMoment } from './state.ts'
 import { addressNow } from './url-state.ts'
@@ -204,7 +204,7 @@ function Stories() {
 
 /** Plays a story that was saved, or written by hand. */
 function Open() {
-  const flaws = useSignal<readonly Flaw[]>([])
+  const issues = useSignal<readonly Issue[]>([])
   const pick = (): void => {
     const input = document.createElement('input')
     input.type = 'file'
@@ -212,8 +212,8 @@ function Open() {
     input.onchange = async () => {
       const [file] = input.files ?? []
       if (file === undefined) return
-      flaws.value = await openFile(file)
-      if (flaws.value.length === 0) sheet.value = null
+      issues.value = await openFile(file)
+      if (issues.value.length === 0) sheet.value = null
     }
     input.click()
   }
@@ -222,9 +222,9 @@ function Open() {
       <button type="button" class="quiet" onClick={pick}>
         Open a story from a file
       </button>
-      {flaws.value.map(({ line, column, what, remedy }) => (
-        <p key={`${line} ${column} ${what}`} role="alert">
-          <b class="bad">Line {line}</b> {what} {remedy}
+      {issues.value.map(({ line = 1, column = 1, message, hint }) => (
+        <p key={`${line} ${column} ${message}`} role="alert">
+          <b class="bad">Line {line}</b> {message} {hint}
         </p>
       ))}
     </section>

@@ -1,13 +1,13 @@
 import { INVARIANTS } from '../../analysis/invariants/registry.ts'
 import type { Film } from '../../analysis/render/playback/playback.ts'
-import { type Mistake, SimError } from '../../base/errors.ts'
+import { type Issue, SimError } from '../../base/errors.ts'
 import { hours, seconds } from '../../base/time.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import { filmRun } from '../../harness/run/view/film.ts'
 import { parseScenario } from '../../harness/scenario/parse.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { readTyped, TYPED } from '../../harness/scenario/shell-command.ts'
-import { documentFindings } from '../../harness/scenario/user-data-issues.ts'
+import { documentIssues } from '../../harness/scenario/user-data-issues.ts'
 import type { RunEnd } from '../../sim/kernel/run-loop.ts'
 import type { Intervention } from '../../world/runtime/action.ts'
 import { commandsOf, typedOf, withRows } from './commands.ts'
@@ -37,18 +37,7 @@ export interface Ask {
 /** A run ready to be shown, or what keeps it from being run. */
 export type Played =
   | { readonly kind: 'reel'; readonly reel: Reel }
-  | { readonly kind: 'mistakes'; readonly mistakes: readonly Flaw[] }
-
-/** A mistake at its place. */
-export interface Flaw {
-  /** As in `Ask.edits`. */
-  readonly file: string
-  readonly line: number
-  readonly column: number
-  readonly what: string
-  readonly remedy: string
-  readonly isError: boolean
-}
+  | { readonly kind: 'invalid'; readonly issues: readonly Issue[] }
 
 /** A film with what stands around it. */
 export interface Reel {
@@ -107,9 +96,9 @@ export function play(ask: Ask, library: Library): Played {
     return { kind: 'reel', reel: reelOf(runOf(ask, library), ask, library) }
   } catch (thrown) {
     if (!(thrown instanceof SimError)) throw thrown
-    const fileOf = ({ file }: Mistake): string => (file === TYPED ? TYPED : STORY)
-    const mistakes = thrown.mistakes.map((mistake) => flawOf(fileOf(mistake), mistake, true))
-    return { kind: 'mistakes', mistakes }
+    const fileOf = ({ file }: Issue): string => (file === TYPED ? TYPED : STORY)
+    const issues = thrown.issues.map((issue) => ({ ...issue, file: fileOf(issue) }))
+    return { kind: 'invalid', issues }
   }
 }
 
@@ -243,18 +232,7 @@ function userDataOf({ machines }: Scenario): readonly Document[] {
 }
 
 /** What `etcdsim validate` says of a text, in the order of its lines. */
-export function look(file: string, text: string, library: Library): readonly Flaw[] {
+export function look(file: string, text: string, library: Library): readonly Issue[] {
   const read = (path: string): string | undefined => library.files[path]
-  return documentFindings(file, text, { read }).map(({ severity, mistake }) =>
-    flawOf(file, mistake, severity === 'error'),
-  )
+  return documentIssues(file, text, { read })
 }
-
-const flawOf = (file: string, { line, column, what, remedy }: Mistake, isError: boolean): Flaw => ({
-  file,
-  line: line ?? 1,
-  column: column ?? 1,
-  what,
-  remedy,
-  isError,
-})

@@ -1,8 +1,9 @@
+import type { Issue } from '../../base/errors.ts'
 import type { Difference } from './difference.ts'
 import { STORY } from './documents.ts'
 import { type Fault, WEEK } from './fault.ts'
 import { lens } from './machine-view.ts'
-import type { Ask, Flaw, Reel } from './play.ts'
+import type { Ask, Reel } from './play.ts'
 import { askAgain, guess, guessOn, isAsked } from './quiz.ts'
 import type { SavedAs } from './save.ts'
 import {
@@ -15,7 +16,7 @@ import {
   isBusy,
   isDockOpen,
   isPlaying,
-  mistakes,
+  issues,
   original,
   picture,
   pointed,
@@ -123,9 +124,9 @@ function grant(wish: WishOf<Wish>): Promise<Granted> {
 export const warmUp = (): void => void grant({ kind: 'look', file: STORY, text: 'title: none' })
 
 /** What is wrong with a text. */
-export async function flawsOf(file: string, text: string): Promise<readonly Flaw[]> {
+export async function lintText(file: string, text: string): Promise<readonly Issue[]> {
   const granted = await grant({ kind: 'look', file, text })
-  return granted.kind === 'flaws' ? granted.flaws : []
+  return granted.kind === 'issues' ? granted.issues : []
 }
 
 /** Hands a file to whoever watches. */
@@ -173,12 +174,12 @@ export async function load(wanted: Ask, where: (reel: Reel) => number = () => 0)
   const granted = await grant({ kind: 'play', ask: wanted })
   if (turn !== latest) return
   isBusy.value = false
-  if (granted.kind === 'mistakes') mistakes.value = granted.mistakes
+  if (granted.kind === 'invalid') issues.value = granted.issues
   if (granted.kind !== 'reel') return
   const before = ask.value
   const root = rootOf(wanted)
   if (!isSame(root, rootOf(before))) original.value = isSame(root, before) ? reel.value : null
-  mistakes.value = []
+  issues.value = []
   preview.value = undefined
   guess.value = null
   lens.value = null
@@ -218,12 +219,12 @@ export async function firstDifference(): Promise<Difference | null> {
 }
 
 /** Plays a story from a file, as *Save* gives it. Gives its mistakes; then what was shown stays. */
-export async function openFile(file: File): Promise<readonly Flaw[]> {
+export async function openFile(file: File): Promise<readonly Issue[]> {
   const story = file.name.replace(/\.ya?ml$/, '')
   const wanted = { story, faults: [], edits: { [STORY]: await file.text() } }
   await load(wanted)
-  const found = ask.value === wanted ? [] : mistakes.value
-  mistakes.value = []
+  const found = ask.value === wanted ? [] : issues.value
+  issues.value = []
   // An editor would still have the text of before.
   if (found.length === 0) tab.value = 'journal'
   return found

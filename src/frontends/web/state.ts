@@ -1,9 +1,10 @@
 import { computed, signal } from '@preact/signals'
 import type { Picture } from '../../analysis/render/playback/frames.ts'
 import type { Stop } from '../../analysis/render/playback/playback.ts'
+import type { Issue } from '../../base/errors.ts'
 import type { Fault } from './fault.ts'
 import type { Lesson } from './lesson.ts'
-import type { Ask, Flaw, Reel } from './play.ts'
+import type { Ask, Reel } from './play.ts'
 
 /** What the build has put into the page. */
 export interface Given {
@@ -54,7 +55,7 @@ export const original = signal<Reel | null>(null)
 /** Position of the picture that is shown. */
 export const cursor = signal(0)
 /** Why the last wish could not be played; empty when it was. */
-export const mistakes = signal<readonly Flaw[]>([])
+export const issues = signal<readonly Issue[]>([])
 /** Number of the event whose line was pressed; null: the last one of the picture. */
 export const pointed = signal<number | null>(null)
 /** True while the engine runs something that was wished for. */

@@ -1,8 +1,9 @@
+import type { Issue } from '../../base/errors.ts'
 // All that the page needs of the engine, beside the page: it never has to wait for a run.
 
 import { type Hearings, hearingsOf } from './contact-intervals.ts'
 import { type Difference, differenceOf } from './difference.ts'
-import { type Ask, type Flaw, type Library, look, type Played, play, runOf } from './play.ts'
+import { type Ask, type Library, look, type Played, play, runOf } from './play.ts'
 import { type SavedAs, writeRun } from './save.ts'
 
 /** What the page wants of the worker. */
@@ -18,7 +19,7 @@ export type Granted = { readonly id: number } & Answer
 
 type Answer =
   | Played
-  | { readonly kind: 'flaws'; readonly flaws: readonly Flaw[] }
+  | { readonly kind: 'issues'; readonly issues: readonly Issue[] }
   | { readonly kind: 'hearings'; readonly hearings: Hearings }
   | { readonly kind: 'difference'; readonly difference: Difference | null }
   | { readonly kind: 'text'; readonly text: string }
@@ -39,7 +40,7 @@ function grant(wish: Wish): Answer {
       return { kind: 'difference', difference: differenceOf(here, there) }
     }
     case 'look':
-      return { kind: 'flaws', flaws: look(wish.file, wish.text, LIBRARY) }
+      return { kind: 'issues', issues: look(wish.file, wish.text, LIBRARY) }
   }
 }
 

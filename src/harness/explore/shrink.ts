@@ -1,4 +1,4 @@
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import { withSeed } from '../fuzz/generate.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { type Breach, breachesOf, runOut, sayRule } from './failure.ts'
@@ -41,10 +41,10 @@ export function shrink(story: Scenario, wish: ShrinkWish = {}): Shrunk {
   const run = runOut(begun, [])
   const [first] = breachesOf(run)
   if (first === undefined) {
-    return refuse({
+    return throwIssue({
       code: 'SHRINK_NOTHING_BROKEN',
-      what: `With the seed ${seed} this story breaks nothing.`,
-      remedy: 'Name a seed with which it fails, as `run` has told it: `--seed 17`.',
+      message: `With the seed ${seed} this story breaks nothing.`,
+      hint: 'Name a seed with which it fails, as `run` has told it: `--seed 17`.',
     })
   }
   const search = new Search(begun, first, wish)

@@ -1,4 +1,4 @@
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import { BUG_NAMES, BUGS, findBugs } from '../../world/bugs/registry.ts'
 import type { BugSwitch } from '../../world/runtime/bug-hooks.ts'
 import type { Blueprint } from '../../world/runtime/config.ts'
@@ -53,9 +53,9 @@ export function bugNames({ bugs = [] }: CompileOptions): readonly string[] {
 }
 
 function refuseTaken(name: string): never {
-  return refuse({
+  return throwIssue({
     code: 'BUG_NAME_TAKEN',
-    what: `Two bugs are called "${name}".`,
-    remedy: `Call yours otherwise, such as "my-${name}".`,
+    message: `Two bugs are called "${name}".`,
+    hint: `Call yours otherwise, such as "my-${name}".`,
   })
 }

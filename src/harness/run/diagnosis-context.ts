@@ -30,8 +30,10 @@ export function createDiagnosisContext(
     mistakeIn(machine) {
       const { userData = null } = machines.find(({ name }) => name === machine) ?? {}
       const findings = userData === null ? [] : lintUserData('user-data', userData)
-      const first = findings.find(({ severity }) => severity === 'error')?.mistake
-      return first === undefined ? undefined : { ...first, line: first.line ?? 1 }
+      const first = findings.find(({ severity }) => severity === 'error')
+      return first === undefined
+        ? undefined
+        : { line: first.line ?? 1, what: first.message, remedy: first.hint }
     },
     tokens: discovery?.tokens ?? [],
     service: discovery === null ? [] : [...discovery.names, discovery.ip],

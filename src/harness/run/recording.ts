@@ -1,4 +1,4 @@
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import type { SimTime } from '../../base/time.ts'
 import { BUG_NAMES } from '../../world/bugs/registry.ts'
 import type { PlannedStep } from '../../world/runtime/config.ts'
@@ -77,10 +77,10 @@ export class Recording {
 }
 
 function refuseStory(why: string): never {
-  return refuse({
+  return throwIssue({
     code: 'RUN_IS_NO_STORY',
-    what: `This run cannot be told as a story: ${why}.`,
-    remedy: 'Repeat it by the same calls, or leave this out.',
+    message: `This run cannot be told as a story: ${why}.`,
+    hint: 'Repeat it by the same calls, or leave this out.',
   })
 }
 

@@ -1,5 +1,5 @@
 import type { Invariant } from '../../analysis/invariants/invariant.ts'
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Stamped } from '../../world/runtime/trace-record.ts'
 import type { PacketLevel } from '../../world/trace/packets.ts'
@@ -39,9 +39,9 @@ export interface SimulationOptions extends CompileOptions {
  */
 export function checkKeep(keep: number): void {
   if (keep >= 0 && (Number.isSafeInteger(keep) || keep === Number.POSITIVE_INFINITY)) return
-  refuse({
+  throwIssue({
     code: 'SIMULATION_BAD_KEEP',
-    what: `A run cannot keep its last ${keep} events.`,
-    remedy: 'Give a whole number, such as 100000, or leave `keep` out.',
+    message: `A run cannot keep its last ${keep} events.`,
+    hint: 'Give a whole number, such as 100000, or leave `keep` out.',
   })
 }

@@ -1,4 +1,4 @@
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { RunEnd } from '../../sim/kernel/run-loop.ts'
 import type { Intervention } from '../../world/runtime/action.ts'
@@ -134,17 +134,17 @@ export class Course {
 
 function checkTime(time: SimTime, now: SimTime): void {
   if (Number.isSafeInteger(time) && time >= now) return
-  refuse({
+  throwIssue({
     code: 'SIMULATION_BAD_TIME',
-    what: `The time ${time} is no whole microsecond from now (${now}) on.`,
-    remedy: 'Give a time to come, such as seconds(40).',
+    message: `The time ${time} is no whole microsecond from now (${now}) on.`,
+    hint: 'Give a time to come, such as seconds(40).',
   })
 }
 
 function refuseNested(): never {
-  return refuse({
+  return throwIssue({
     code: 'SIMULATION_IS_RUNNING',
-    what: 'A listener or a predicate is called while time passes, and cannot let it pass.',
-    remedy: 'Use `plan` there, or run a `fork()`.',
+    message: 'A listener or a predicate is called while time passes, and cannot let it pass.',
+    hint: 'Use `plan` there, or run a `fork()`.',
   })
 }

@@ -1,5 +1,5 @@
 import { SimError } from '../../base/errors.ts'
-import type { Path, Problem } from './issues.ts'
+import type { Path, ScenarioIssue } from './issues.ts'
 import { knownNames } from './known-names.ts'
 import { readValue } from './read-value.ts'
 import type { Scenario } from './scenario.ts'
@@ -45,12 +45,11 @@ export function scenario(input: ScenarioInput, options: BuildOptions = {}): Scen
   return read.scenario
 }
 
-function refusal(problems: readonly Problem[]): SimError {
+function refusal(problems: readonly ScenarioIssue[]): SimError {
   return new SimError(
-    problems.map(({ code, path, what, remedy }) => ({
-      code,
-      what: `${placeOf(path)}: ${what}`,
-      remedy,
+    problems.map(({ path, target: _, ...issue }) => ({
+      ...issue,
+      message: `${placeOf(path)}: ${issue.message}`,
     })),
   )
 }

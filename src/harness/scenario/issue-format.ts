@@ -18,8 +18,8 @@ export const suggest = (named: Named, otherwise: string): string => {
 
 /** What is said about a mistake, by what is known of it. */
 export interface Words<D> {
-  readonly what: (data: D) => string
-  readonly remedy: (data: D) => string
+  readonly message: (data: D) => string
+  readonly hint: (data: D) => string
 }
 
 /** Gives the words of one mistake their type. */

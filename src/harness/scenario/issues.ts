@@ -1,78 +1,78 @@
-import { EXPECTATION_PROBLEMS } from './expectation-issues.ts'
+import type { Issue, IssueData } from '../../base/errors.ts'
+import { EXPECTATION_ISSUES } from './expectation-issues.ts'
 import { listed, type Named, suggest, type Words, words } from './issue-format.ts'
 
 /** Where in a scenario's value: keys and positions from the root. */
 export type Path = readonly (string | number)[]
 
-/** A mistake before it has a line and a column. */
-export interface Problem {
-  readonly code: ProblemCode
+/** An issue located by its path in the scenario's value, before it is mapped to a line and a column. */
+export interface ScenarioIssue extends Issue {
+  readonly code: ScenarioIssueCode
   readonly path: Path
-  /** Whether the key is meant or what stands behind it. */
+  /** Whether the issue is in the last key of `path` or in its value. */
   readonly target: 'key' | 'value'
-  readonly what: string
-  readonly remedy: string
 }
 
 /** Every mistake a scenario can have, with its remedy beside it. */
-const PROBLEMS = {
+const ISSUES = {
   SCENARIO_UNKNOWN_KEY: words<Named>({
-    what: (d) => `There is no key "${d.name}" here.`,
-    remedy: (d) => suggest(d, `Use one of ${listed(d.known)}.`),
+    message: (d) => `There is no key "${d.name}" here.`,
+    hint: (d) => suggest(d, `Use one of ${listed(d.known)}.`),
   }),
   SCENARIO_MISSING_KEY: words<{ key: string; example: string }>({
-    what: (d) => `The key "${d.key}" is missing.`,
-    remedy: (d) => `Add it, for example \`${d.key}: ${d.example}\`.`,
+    message: (d) => `The key "${d.key}" is missing.`,
+    hint: (d) => `Add it, for example \`${d.key}: ${d.example}\`.`,
   }),
   SCENARIO_WRONG_TYPE: words<{ found: string; expected: string; example: string }>({
-    what: (d) => `Found ${d.found} where ${d.expected} is expected.`,
-    remedy: (d) => `Write ${d.example}.`,
+    message: (d) => `Found ${d.found} where ${d.expected} is expected.`,
+    hint: (d) => `Write ${d.example}.`,
   }),
   SCENARIO_WRONG_CHOICE: words<Named>({
-    what: (d) => `"${d.name}" is not one of the possible values.`,
-    remedy: (d) => suggest(d, `Use one of ${listed(d.known)}.`),
+    message: (d) => `"${d.name}" is not one of the possible values.`,
+    hint: (d) => suggest(d, `Use one of ${listed(d.known)}.`),
   }),
   SCENARIO_UNKNOWN_MACHINE: words<Named>({
-    what: (d) => `No machine is called "${d.name}".`,
-    remedy: (d) =>
+    message: (d) => `No machine is called "${d.name}".`,
+    hint: (d) =>
       suggest(d, `Use one of ${listed(d.known)}, or declare "${d.name}" under machines.`),
   }),
   SCENARIO_DUPLICATE_MACHINE: words<{ name: string }>({
-    what: (d) => `Two machines are called "${d.name}".`,
-    remedy: () => 'Give each machine a name of its own, such as m1, m2, m3.',
+    message: (d) => `Two machines are called "${d.name}".`,
+    hint: () => 'Give each machine a name of its own, such as m1, m2, m3.',
   }),
   SCENARIO_BAD_MACHINE_NAME: words<{ name: string }>({
-    what: (d) => `"${d.name}" cannot be the name of a machine.`,
-    remedy: () =>
+    message: (d) => `"${d.name}" cannot be the name of a machine.`,
+    hint: () =>
       'Use letters, digits and dashes, such as m1; "discovery", "operator", "leader", "follower", "any" and "none" are taken.',
   }),
   SCENARIO_DUPLICATE_ADDRESS: words<{ address: string; other: string }>({
-    what: (d) => `The address ${d.address} already belongs to ${d.other}.`,
-    remedy: () => 'Give each host an address of its own, such as 10.10.10.4.',
+    message: (d) => `The address ${d.address} already belongs to ${d.other}.`,
+    hint: () => 'Give each host an address of its own, such as 10.10.10.4.',
   }),
   SCENARIO_BAD_HOST_NAME: words<{ text: string }>({
-    what: (d) => `"${d.text}" is not a name that a host can have.`,
-    remedy: () => 'Write letters, digits, dots and dashes, such as etcd-1.example.com.',
+    message: (d) => `"${d.text}" is not a name that a host can have.`,
+    hint: () => 'Write letters, digits, dots and dashes, such as etcd-1.example.com.',
   }),
   SCENARIO_DUPLICATE_HOST_NAME: words<{ name: string; other: string }>({
-    what: (d) => `The name ${d.name} already leads to ${d.other}.`,
-    remedy: () => 'Give each host names of its own.',
+    message: (d) => `The name ${d.name} already leads to ${d.other}.`,
+    hint: () => 'Give each host names of its own.',
   }),
   SCENARIO_NO_COPY: words<{ machine: string }>({
-    what: (d) => `There is no copy of the disk of ${d.machine} by then.`,
-    remedy: (d) => `Make one before, by \`{ copy-disk: ${d.machine} }\`.`,
+    message: (d) => `There is no copy of the disk of ${d.machine} by then.`,
+    hint: (d) => `Make one before, by \`{ copy-disk: ${d.machine} }\`.`,
   }),
   SCENARIO_BAD_ADDRESS: words<{ text: string }>({
-    what: (d) => `"${d.text}" is not an IPv4 address.`,
-    remedy: () => 'Write four numbers from 0 to 255 with dots between them, such as 10.10.10.1.',
+    message: (d) => `"${d.text}" is not an IPv4 address.`,
+    hint: () => 'Write four numbers from 0 to 255 with dots between them, such as 10.10.10.1.',
   }),
   SCENARIO_BARE_WITH: words<{ key: string }>({
-    what: (d) => `A bare machine is on from the start and reads no user-data: "${d.key}" is idle.`,
-    remedy: (d) => `Remove "${d.key}", or remove \`bare: true\`.`,
+    message: (d) =>
+      `A bare machine is on from the start and reads no user-data: "${d.key}" is idle.`,
+    hint: (d) => `Remove "${d.key}", or remove \`bare: true\`.`,
   }),
   SCENARIO_DUPLICATE_DATASOURCE: words<{ machine: string; name: string }>({
-    what: (d) => `${d.machine} has a datasource of the provider "${d.name}" already.`,
-    remedy: (d) =>
+    message: (d) => `${d.machine} has a datasource of the provider "${d.name}" already.`,
+    hint: (d) =>
       d.name === 'file'
         ? 'Give each file a path of its own, such as `path: /var/lib/site/user-data`.'
         : 'Remove one of the two, or name another provider.',
@@ -82,174 +82,175 @@ const PROBLEMS = {
     provider: string
     providers: readonly string[]
   }>({
-    what: (d) => `"${d.key}" means nothing to the datasource of the provider "${d.provider}".`,
-    remedy: (d) => `Remove "${d.key}"; it belongs to ${listed(d.providers)}.`,
+    message: (d) => `"${d.key}" means nothing to the datasource of the provider "${d.provider}".`,
+    hint: (d) => `Remove "${d.key}"; it belongs to ${listed(d.providers)}.`,
   }),
   SCENARIO_NOTHING_RECOVERS: words<Record<string, never>>({
-    what: () => 'This datasource answers well from the start: nothing can recover.',
-    remedy: () => 'Say what it answers until then, such as `answers: 503`, or remove "recovers".',
+    message: () => 'This datasource answers well from the start: nothing can recover.',
+    hint: () => 'Say what it answers until then, such as `answers: 503`, or remove "recovers".',
   }),
   SCENARIO_BAD_FILE_PATH: words<{ text: string }>({
-    what: (d) => `"${d.text}" is not the path of a file on the machine.`,
-    remedy: () => 'Begin it with a slash, such as /var/lib/coreos-install/user_data.',
+    message: (d) => `"${d.text}" is not the path of a file on the machine.`,
+    hint: () => 'Begin it with a slash, such as /var/lib/coreos-install/user_data.',
   }),
   SCENARIO_BAD_MACHINE_ID: words<{ text: string }>({
-    what: (d) => `"${d.text}" is not a machine id.`,
-    remedy: () =>
+    message: (d) => `"${d.text}" is not a machine id.`,
+    hint: () =>
       'Write 32 digits from 0-9 and a-f, such as 0d79b4791be9688332cc05367366551e, or leave it out.',
   }),
   SCENARIO_BAD_DURATION: words<{ text: string }>({
-    what: (d) => `"${d.text}" is not a span of time.`,
-    remedy: () => 'Write a number and its unit (us, ms, s, m, h, d), such as 50ms, 1.5s or 7d.',
+    message: (d) => `"${d.text}" is not a span of time.`,
+    hint: () => 'Write a number and its unit (us, ms, s, m, h, d), such as 50ms, 1.5s or 7d.',
   }),
   SCENARIO_TOO_LONG: words<{ text: string }>({
-    what: (d) => `"${d.text}" is longer than a hundred years.`,
-    remedy: () => 'Write a span of at most 36500d, such as 7d.',
+    message: (d) => `"${d.text}" is longer than a hundred years.`,
+    hint: () => 'Write a span of at most 36500d, such as 7d.',
   }),
   SCENARIO_NO_TIME: words<Record<string, never>>({
-    what: () => 'The scenario ends at its very start.',
-    remedy: () => 'Let it last a while, for example `ends: 70s`.',
+    message: () => 'The scenario ends at its very start.',
+    hint: () => 'Let it last a while, for example `ends: 70s`.',
   }),
   SCENARIO_BAD_RANGE: words<{ text: string }>({
-    what: (d) => `"${d.text}" is not a range of time.`,
-    remedy: () => 'Write the shorter span first, such as 0.2ms..1.5ms, or one span such as 1ms.',
+    message: (d) => `"${d.text}" is not a range of time.`,
+    hint: () => 'Write the shorter span first, such as 0.2ms..1.5ms, or one span such as 1ms.',
   }),
   SCENARIO_BAD_RATE: words<{ text: string }>({
-    what: (d) => `"${d.text}" is not a part of all packets.`,
-    remedy: () => 'Write percent from 0% to 100% with at most four decimals, such as 5% or 0.1%.',
+    message: (d) => `"${d.text}" is not a part of all packets.`,
+    hint: () => 'Write percent from 0% to 100% with at most four decimals, such as 5% or 0.1%.',
   }),
   SCENARIO_BAD_START: words<{ text: string }>({
-    what: (d) => `"${d.text}" is no date and time from 1970 to 2099.`,
-    remedy: () => 'Write it as RFC 3339 tells, such as 2014-08-10T14:00:00Z.',
+    message: (d) => `"${d.text}" is no date and time from 1970 to 2099.`,
+    hint: () => 'Write it as RFC 3339 tells, such as 2014-08-10T14:00:00Z.',
   }),
   SCENARIO_BAD_EDITION: words<{ text: string }>({
-    what: (d) => `There is no edition "${d.text}".`,
-    remedy: () => 'Write `edition: "0.4"` or `edition: "3.4"`.',
+    message: (d) => `There is no edition "${d.text}".`,
+    hint: () => 'Write `edition: "0.4"` or `edition: "3.4"`.',
   }),
   SCENARIO_EDITION_ONLY_34: words<{ key: string }>({
-    what: (d) => `"${d.key}" means nothing to edition 0.4: its discovery knows no cluster size.`,
-    remedy: (d) => `Remove "${d.key}".`,
+    message: (d) => `"${d.key}" means nothing to edition 0.4: its discovery knows no cluster size.`,
+    hint: (d) => `Remove "${d.key}".`,
   }),
   SCENARIO_NOT_YET: words<{ thing: string; instead: string }>({
-    what: (d) => `${d.thing} cannot be simulated yet.`,
-    remedy: (d) => d.instead,
+    message: (d) => `${d.thing} cannot be simulated yet.`,
+    hint: (d) => d.instead,
   }),
   SCENARIO_NO_MEMBERS_API: words<Record<string, never>>({
-    what: () => 'Edition 0.4 has no members API: a machine joins by itself.',
-    remedy: () => 'Boot another machine with the same token instead: `boot: m4`.',
+    message: () => 'Edition 0.4 has no members API: a machine joins by itself.',
+    hint: () => 'Boot another machine with the same token instead: `boot: m4`.',
   }),
   SCENARIO_NO_VERSION_3: words<Record<string, never>>({
-    what: () => 'Edition 0.4 knows nothing of version 3 of the API, which "etcdctl" speaks here.',
-    remedy: () => 'Write `edition: "3.4"`, or use put, get, delete and watch.',
+    message: () =>
+      'Edition 0.4 knows nothing of version 3 of the API, which "etcdctl" speaks here.',
+    hint: () => 'Write `edition: "3.4"`, or use put, get, delete and watch.',
   }),
   SCENARIO_OPEN_QUOTE: words<{ text: string }>({
-    what: (d) => `A quote is not closed in "${d.text}".`,
-    remedy: () => 'Close it, or write the words as a list: `[put, /a, "it\'s 1"]`.',
+    message: (d) => `A quote is not closed in "${d.text}".`,
+    hint: () => 'Close it, or write the words as a list: `[put, /a, "it\'s 1"]`.',
   }),
   SCENARIO_UNKNOWN_COMMAND: words<Named>({
-    what: (d) => `"etcdctl" has no command "${d.name}" here.`,
-    remedy: (d) => suggest(d, `Use one of ${listed(d.known)}.`),
+    message: (d) => `"etcdctl" has no command "${d.name}" here.`,
+    hint: (d) => suggest(d, `Use one of ${listed(d.known)}.`),
   }),
   SCENARIO_UNKNOWN_FLAG: words<Named & { readonly command: string }>({
-    what: (d) => `"etcdctl ${d.command}" has no flag ${d.name} here.`,
-    remedy: (d) =>
+    message: (d) => `"etcdctl ${d.command}" has no flag ${d.name} here.`,
+    hint: (d) =>
       suggest(d, `Use one of ${listed(d.known)}; write \`--\` before a value with a dash.`),
   }),
   SCENARIO_EMPTY_FLAG: words<{ name: string }>({
-    what: (d) => `Nothing stands behind the flag ${d.name}.`,
-    remedy: (d) => `Write its value: \`${d.name}=...\`.`,
+    message: (d) => `Nothing stands behind the flag ${d.name}.`,
+    hint: (d) => `Write its value: \`${d.name}=...\`.`,
   }),
   SCENARIO_OTHER_FORMAT: words<{ name: string }>({
-    what: (d) => `"etcdctl" does not print the format "${d.name}" here.`,
-    remedy: () => 'Leave out -w: answers come in the simple format.',
+    message: (d) => `"etcdctl" does not print the format "${d.name}" here.`,
+    hint: () => 'Leave out -w: answers come in the simple format.',
   }),
   SCENARIO_UNKNOWN_ID: words<Named>({
-    what: (d) => `"$${d.name}" names neither a machine nor a step that runs etcdctl.`,
-    remedy: (d) =>
+    message: (d) => `"$${d.name}" names neither a machine nor a step that runs etcdctl.`,
+    hint: (d) =>
       suggest(d, `Use one of ${listed(d.known)}: the id of a member, or of the lease of a step.`),
   }),
   SCENARIO_IDLE_PEER_URLS: words<{ change: string }>({
-    what: (d) => `"peer-urls" means nothing to "${d.change}".`,
-    remedy: () => 'Remove "peer-urls"; it belongs to add and update.',
+    message: (d) => `"peer-urls" means nothing to "${d.change}".`,
+    hint: () => 'Remove "peer-urls"; it belongs to add and update.',
   }),
   SCENARIO_BAD_URL: words<{ text: string; why: string }>({
-    what: (d) => `"${d.text}" is not a URL that can be asked: ${d.why}.`,
-    remedy: () => 'Write scheme, host and path, such as http://10.10.10.1:4001/version.',
+    message: (d) => `"${d.text}" is not a URL that can be asked: ${d.why}.`,
+    hint: () => 'Write scheme, host and path, such as http://10.10.10.1:4001/version.',
   }),
   SCENARIO_BAD_TOKEN: words<{ text: string }>({
-    what: (d) => `"${d.text}" is not a token.`,
-    remedy: () =>
+    message: (d) => `"${d.text}" is not a token.`,
+    hint: () =>
       'End the discovery URL in 32 digits from 0-9 and a-f, such as https://discovery.etcd.io/506f6c1bc729377252232a0121247119.',
   }),
   SCENARIO_MISSING_FILE: words<{ path: string }>({
-    what: (d) => `There is no file "${d.path}" beside the scenario, or it cannot be read.`,
-    remedy: () =>
+    message: (d) => `There is no file "${d.path}" beside the scenario, or it cannot be read.`,
+    hint: () =>
       'Name a file by its path from the folder of the scenario, such as user-data/m1.yaml, or write the text itself under `user-data: |`.',
   }),
   SCENARIO_FILE_TOO_LARGE: words<{ path: string }>({
-    what: (d) => `The file "${d.path}" is larger than 1 MiB.`,
-    remedy: () => 'Name a user-data file; no provider takes more than 64 KiB.',
+    message: (d) => `The file "${d.path}" is larger than 1 MiB.`,
+    hint: () => 'Name a user-data file; no provider takes more than 64 KiB.',
   }),
   SCENARIO_EMPTY_SEED: words<Record<string, never>>({
-    what: () => 'The seed is empty.',
-    remedy: () => 'Write any text or number, such as `seed: "1"`.',
+    message: () => 'The seed is empty.',
+    hint: () => 'Write any text or number, such as `seed: "1"`.',
   }),
   SCENARIO_ENDS_EARLY: words<{ ends: string; at: string }>({
-    what: (d) => `The scenario ends at ${d.ends}, but this happens at ${d.at}.`,
-    remedy: (d) => `Let it end later (\`ends: ${d.at}\` or more), or move this forward.`,
+    message: (d) => `The scenario ends at ${d.ends}, but this happens at ${d.at}.`,
+    hint: (d) => `Let it end later (\`ends: ${d.at}\` or more), or move this forward.`,
   }),
   SCENARIO_EMPTY_STEP: words<{ known: readonly string[] }>({
-    what: () => 'This step does nothing.',
-    remedy: (d) => `Name one thing to do: ${listed(d.known)}.`,
+    message: () => 'This step does nothing.',
+    hint: (d) => `Name one thing to do: ${listed(d.known)}.`,
   }),
   SCENARIO_TIMED_STEP: words<Record<string, never>>({
-    what: () => 'This step is done at once and has no time of its own.',
-    remedy: () => 'Remove "at", and send the step when its time has come.',
+    message: () => 'This step is done at once and has no time of its own.',
+    hint: () => 'Remove "at", and send the step when its time has come.',
   }),
   SCENARIO_CROWDED_STEP: words<{ keys: readonly string[] }>({
-    what: (d) => `This step does several things: ${listed(d.keys)}.`,
-    remedy: () => 'Write one step for each; steps may have the same time.',
+    message: (d) => `This step does several things: ${listed(d.keys)}.`,
+    hint: () => 'Write one step for each; steps may have the same time.',
   }),
   SCENARIO_MISSING_TARGET: words<{ thing: string }>({
-    what: (d) => `Nothing says which machine the ${d.thing} goes to.`,
-    remedy: () => 'Name it, such as `via: m1` (made on m1, asks m1) or `to: m1`.',
+    message: (d) => `Nothing says which machine the ${d.thing} goes to.`,
+    hint: () => 'Name it, such as `via: m1` (made on m1, asks m1) or `to: m1`.',
   }),
   SCENARIO_BAD_KEY: words<{ key: string }>({
-    what: (d) => `"${d.key}" is not a key of the store.`,
-    remedy: () => 'Begin it with a slash, such as /message.',
+    message: (d) => `"${d.key}" is not a key of the store.`,
+    hint: () => 'Begin it with a slash, such as /message.',
   }),
   SCENARIO_BAD_STEP_LINE: words<{ path: string; line: number }>({
-    what: (d) => `Line ${d.line} of "${d.path}" is not a step in JSON.`,
-    remedy: () => 'Write it as {"at": "30s", "do": {"stop": "m1"}}.',
+    message: (d) => `Line ${d.line} of "${d.path}" is not a step in JSON.`,
+    hint: () => 'Write it as {"at": "30s", "do": {"stop": "m1"}}.',
   }),
   SCENARIO_BAD_ENDPOINT: words<{ text: string }>({
-    what: (d) => `"${d.text}" does not say where a request goes.`,
-    remedy: () => 'Write an address and a port, such as 10.10.10.1:4001.',
+    message: (d) => `"${d.text}" does not say where a request goes.`,
+    hint: () => 'Write an address and a port, such as 10.10.10.1:4001.',
   }),
   SCENARIO_TWO_BODIES: words<Record<string, never>>({
-    what: () => 'This request has two bodies.',
-    remedy: () => 'Keep either "body" or "body-file".',
+    message: () => 'This request has two bodies.',
+    hint: () => 'Keep either "body" or "body-file".',
   }),
   SCENARIO_BAD_METHOD: words<{ text: string }>({
-    what: (d) => `"${d.text}" is not a method of HTTP.`,
-    remedy: () => 'Write one word in capitals, such as GET.',
+    message: (d) => `"${d.text}" is not a method of HTTP.`,
+    hint: () => 'Write one word in capitals, such as GET.',
   }),
   SCENARIO_HOST_TWICE: words<{ name: string }>({
-    what: (d) => `"${d.name}" stands in two groups of the partition.`,
-    remedy: () => 'Put each host in one group at most.',
+    message: (d) => `"${d.name}" stands in two groups of the partition.`,
+    hint: () => 'Put each host in one group at most.',
   }),
   SCENARIO_IDLE_NAME: words<{ id: string }>({
-    what: (d) => `"as: ${d.id}" names a response or a fault, but this step has neither.`,
-    remedy: () =>
+    message: (d) => `"as: ${d.id}" names a response or a fault, but this step has neither.`,
+    hint: () =>
       'Remove "as", or use it with put, get, delete, watch, curl, relay or member, or with a fault such as partition.',
   }),
   SCENARIO_IDLE_END: words<{ faults: readonly string[] }>({
-    what: () => '"lasts" says when a fault ends, but this step is over at once.',
-    remedy: (d) => `Remove "lasts", or use it with one of ${listed(d.faults)}.`,
+    message: () => '"lasts" says when a fault ends, but this step is over at once.',
+    hint: (d) => `Remove "lasts", or use it with one of ${listed(d.faults)}.`,
   }),
   SCENARIO_UNKNOWN_FAULT: words<Named>({
-    what: (d) => `No fault is named "${d.name}".`,
-    remedy: (d) =>
+    message: (d) => `No fault is named "${d.name}".`,
+    hint: (d) =>
       suggest(
         d,
         d.known.length === 0
@@ -258,27 +259,35 @@ const PROBLEMS = {
       ),
   }),
   SCENARIO_DUPLICATE_RESPONSE: words<{ id: string }>({
-    what: (d) => `Two steps are named "${d.id}".`,
-    remedy: () => 'Give each step its own name under "as".',
+    message: (d) => `Two steps are named "${d.id}".`,
+    hint: () => 'Give each step its own name under "as".',
   }),
   SCENARIO_CLAUSE_NOT_SAID: words<{ text: string }>({
-    what: (d) => `The step does not say "${d.text}", or says it before the clause above.`,
-    remedy: () => 'Copy a part of `say`, letter by letter, and keep the order.',
+    message: (d) => `The step does not say "${d.text}", or says it before the clause above.`,
+    hint: () => 'Copy a part of `say`, letter by letter, and keep the order.',
   }),
-  ...EXPECTATION_PROBLEMS,
+  ...EXPECTATION_ISSUES,
 } as const
 
-export type ProblemCode = keyof typeof PROBLEMS
+export type ScenarioIssueCode = keyof typeof ISSUES
 
-type DataOf<C extends ProblemCode> = Parameters<(typeof PROBLEMS)[C]['what']>[0]
+type DataOf<C extends ScenarioIssueCode> = Parameters<(typeof ISSUES)[C]['message']>[0]
 
 /** A problem in its words; `target` is what stands behind the path's last key unless said. */
-export function problem<C extends ProblemCode>(
+export function problem<C extends ScenarioIssueCode>(
   code: C,
   path: Path,
   data: DataOf<C>,
   target: 'key' | 'value' = 'value',
-): Problem {
-  const entry = PROBLEMS[code] as Words<DataOf<C>>
-  return { code, path, target, what: entry.what(data), remedy: entry.remedy(data) }
+): ScenarioIssue {
+  const entry = ISSUES[code] as Words<DataOf<C>>
+  return {
+    severity: 'error',
+    code,
+    data: { ...data } as IssueData,
+    path,
+    target,
+    message: entry.message(data),
+    hint: entry.hint(data),
+  }
 }

@@ -1,4 +1,4 @@
-import { type Mistake, SimError } from '../../base/errors.ts'
+import { type Issue, SimError } from '../../base/errors.ts'
 import { sourceText } from '../../base/text/source.ts'
 import { parseYaml, plainValue } from '../../base/text/yaml.ts'
 import type { Intervention } from '../../world/runtime/action.ts'
@@ -23,7 +23,7 @@ export interface StepsOptions {
 }
 
 /** Each has to be found in a text that can be one long line. */
-const MOST_MISTAKES = 20
+const MAX_ISSUES = 20
 
 const stepsSchema = scenarioSchema.pick({ steps: true })
 
@@ -39,8 +39,8 @@ export function parseSteps(
   options: StepsOptions,
 ): readonly Intervention[] {
   const source = sourceText(options.file, withoutByteOrderMark(text))
-  const { document, mistakes } = parseYaml(source)
-  if (mistakes.length > 0) throw new SimError(mistakes.map(aboutSteps))
+  const { document, issues } = parseYaml(source)
+  if (issues.length > 0) throw new SimError(issues.map(aboutSteps))
   const value = plainValue(document)
   const names = new Names(scenario, options)
   const into = resolvingOf(scenario, names.taken)
@@ -48,12 +48,12 @@ export function parseSteps(
     ? value.flatMap((entry, position) => readStep(into, { entry, path: [position], names }))
     : readStep(into, { entry: value, path: [], names })
   if (into.problems.length === 0) return does
-  throw new SimError(locate(source, document, into.problems.slice(0, MOST_MISTAKES)))
+  throw new SimError(locate(source, document, into.problems.slice(0, MAX_ISSUES)))
 }
 
 /** The general remedy for an empty text is to begin a scenario. */
-const aboutSteps = (mistake: Mistake): Mistake =>
-  mistake.code === 'TEXT_EMPTY' ? { ...mistake, remedy: 'Write a step, such as `heal`.' } : mistake
+const aboutSteps = (issue: Issue): Issue =>
+  issue.code === 'TEXT_EMPTY' ? { ...issue, hint: 'Write a step, such as `heal`.' } : issue
 
 /** The name that an intervention gives: to its response, to a fault, or to a machine that it finds. */
 export function namesGiven(does: Intervention): readonly string[] {

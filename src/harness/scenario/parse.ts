@@ -1,7 +1,7 @@
-import { type Mistake, SimError } from '../../base/errors.ts'
-import { mistakeAt, type SourceText, sourceText } from '../../base/text/source.ts'
+import { type Issue, SimError } from '../../base/errors.ts'
+import { issueAt, type SourceText, sourceText } from '../../base/text/source.ts'
 import { parseYaml, plainValue, spanAt, type YamlNode } from '../../base/text/yaml.ts'
-import type { Path, Problem } from './issues.ts'
+import type { Path, ScenarioIssue } from './issues.ts'
 import { knownNames } from './known-names.ts'
 import { readValue } from './read-value.ts'
 import type { Place, Scenario } from './scenario.ts'
@@ -34,7 +34,7 @@ export function parseScenario(text: string, options: ParseOptions): Scenario {
 export interface ReadScenario {
   readonly scenario: Scenario
   /** In the order of the file. */
-  readonly warnings: readonly Mistake[]
+  readonly warnings: readonly Issue[]
 }
 
 /**
@@ -44,8 +44,8 @@ export interface ReadScenario {
  */
 export function readScenario(text: string, options: ParseOptions): ReadScenario {
   const source = sourceText(options.file, withoutByteOrderMark(text))
-  const { document, mistakes } = parseYaml(source)
-  if (mistakes.length > 0) throw new SimError(mistakes)
+  const { document, issues } = parseYaml(source)
+  if (issues.length > 0) throw new SimError(issues)
   const placeOf = (path: Path): Place => ({ file: options.file, ...placeIn(document, path) })
   const read = readValue(plainValue(document), { ...options, placeOf, known: knownNames() })
   if (read.kind === 'problems') throw new SimError(locate(source, document, read.problems))
@@ -66,16 +66,11 @@ function placeIn(document: YamlNode, path: Path): { line: number; column: number
 export function locate(
   source: SourceText,
   document: YamlNode,
-  problems: readonly Problem[],
-): readonly Mistake[] {
-  const placed = problems.map(({ code, path, target, what, remedy }) => {
+  problems: readonly ScenarioIssue[],
+): readonly Issue[] {
+  const placed = problems.map(({ path, target, ...issue }) => {
     const { line, column } = spanAt(document, path, target)
-    return mistakeAt(source, { line, column }, { code, what, remedy })
+    return issueAt(source, { line, column }, issue)
   })
-  const order = (a: Mistake, b: Mistake): number =>
-    (a.line ?? 0) - (b.line ?? 0) || (a.column ?? 0) - (b.column ?? 0)
-  return placed
-    .map((mistake, position) => ({ mistake, position }))
-    .sort((a, b) => order(a.mistake, b.mistake) || a.position - b.position)
-    .map(({ mistake }) => mistake)
+  return placed.sort((a, b) => (a.line ?? 0) - (b.line ?? 0) || (a.column ?? 0) - (b.column ?? 0))
 }

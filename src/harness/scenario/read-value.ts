@@ -1,4 +1,4 @@
-import type { Path, Problem } from './issues.ts'
+import type { Path, ScenarioIssue } from './issues.ts'
 import { type ResolveOptions, resolveScenario } from './resolve/resolve.ts'
 import type { Scenario } from './scenario.ts'
 import { scenarioSchema } from './schema.ts'
@@ -10,9 +10,9 @@ export type ReadValue =
       readonly kind: 'scenario'
       readonly scenario: Scenario
       /** What is no mistake, and yet hardly meant. */
-      readonly warnings: readonly Problem[]
+      readonly warnings: readonly ScenarioIssue[]
     }
-  | { readonly kind: 'problems'; readonly problems: readonly Problem[] }
+  | { readonly kind: 'problems'; readonly problems: readonly ScenarioIssue[] }
 
 /** Checks the value of a scenario, its shape and its meaning in one go. */
 export function readValue(value: unknown, options: ResolveOptions): ReadValue {
@@ -29,9 +29,9 @@ export function readValue(value: unknown, options: ResolveOptions): ReadValue {
 /** What is wrong with the meaning of those parts whose shape is right. */
 function problemsOfRest(
   value: unknown,
-  problems: readonly Problem[],
+  problems: readonly ScenarioIssue[],
   options: ResolveOptions,
-): readonly Problem[] {
+): readonly ScenarioIssue[] {
   const rest = salvage(value, problems)
   const shape = rest === undefined ? undefined : scenarioSchema.safeParse(rest.value)
   if (rest === undefined || shape === undefined || !shape.success) return []
@@ -68,7 +68,7 @@ const LISTS: ReadonlySet<string> = new Set(['machines', 'steps', 'expect', 'stor
  * Leaves out what is wrong in shape, so that the meaning of the rest can be checked in the same
  * go: a person gets all mistakes at once. Undefined when too little is left to go on.
  */
-function salvage(value: unknown, problems: readonly Problem[]): Salvaged | undefined {
+function salvage(value: unknown, problems: readonly ScenarioIssue[]): Salvaged | undefined {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined
   const kept = new Map<string, readonly number[]>()
   const fields: Record<string, unknown> = { ...value }
@@ -102,9 +102,12 @@ function originIn(kept: ReadonlyMap<string, readonly number[]>, path: Path): Pat
  * Problems of the rest that are true of the whole: none about keys of which something was left
  * out, and none about names that what was left out may have declared.
  */
-function trueOfWhole(salvaged: Salvaged, problems: readonly Problem[]): readonly Problem[] {
+function trueOfWhole(
+  salvaged: Salvaged,
+  problems: readonly ScenarioIssue[],
+): readonly ScenarioIssue[] {
   const { touched, originOf } = salvaged
-  const mayDepend = ({ code }: Problem) =>
+  const mayDepend = ({ code }: ScenarioIssue) =>
     [...touched].some((key) => DEPENDENT.get(key)?.has(code) === true)
   return problems
     .filter((found) => !mayDepend(found))

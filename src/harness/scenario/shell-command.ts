@@ -1,4 +1,4 @@
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import { readCommandLine } from '../../etcd/etcdctl/command-line.ts'
 import { splitWords } from '../../etcd/etcdctl/shell-split.ts'
 import type { Intervention } from '../../world/runtime/action.ts'
@@ -47,14 +47,14 @@ function refuseCommand(words: readonly string[], { edition }: Scenario): never {
   const example = isOld
     ? 'curl -L 127.0.0.1:4001/v2/keys/color -XPUT -d value=blue'
     : `etcdctl ${isPart ? words.join(' ') : 'put color blue'}`
-  const what =
+  const message =
     program !== 'etcdctl'
       ? `There is no program "${program}" here.`
       : isOld
         ? 'This etcdctl speaks version 3 of the API, and etcd 0.4 does not.'
         : 'This etcdctl has no command.'
-  const remedy = `Type ${isPart ? '' : 'a command such as '}\`${example}\`.`
-  return refuse({ file: TYPED, code: 'COMMAND_UNKNOWN', what, remedy })
+  const hint = `Type ${isPart ? '' : 'a command such as '}\`${example}\`.`
+  return throwIssue({ file: TYPED, code: 'COMMAND_UNKNOWN', message, hint })
 }
 
 /** Flags of curl that have a value, by what it is. */
@@ -87,7 +87,7 @@ function readCurl(words: readonly string[]): object {
     else if (!QUIET.test(word)) refuseFlag(word)
   }
   const [url] = given.get('url') ?? []
-  if (url === undefined) return refuse(NO_URL)
+  if (url === undefined) return throwIssue(NO_URL)
   const data = given.get('data')
   const timeout = given.get('timeout')?.at(-1)
   return {
@@ -102,14 +102,14 @@ function readCurl(words: readonly string[]): object {
 const NO_URL = {
   file: TYPED,
   code: 'COMMAND_WITHOUT_URL',
-  what: 'This curl has no URL.',
-  remedy: 'Write whom to ask, such as `curl http://127.0.0.1:4001/v2/keys/`.',
+  message: 'This curl has no URL.',
+  hint: 'Write whom to ask, such as `curl http://127.0.0.1:4001/v2/keys/`.',
 }
 
 const refuseFlag = (flag: string): never =>
-  refuse({
+  throwIssue({
     file: TYPED,
     code: 'COMMAND_UNKNOWN_FLAG',
-    what: `This curl does not know "${flag}".`,
-    remedy: 'Use `-X`, `-d`, `-L` and `-m`, such as `-XPUT -d value=blue`.',
+    message: `This curl does not know "${flag}".`,
+    hint: 'Use `-X`, `-d`, `-L` and `-m`, such as `-XPUT -d value=blue`.',
   })

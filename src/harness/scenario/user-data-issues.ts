@@ -1,9 +1,9 @@
+import type { Issue } from '../../base/errors.ts'
 import { SimError } from '../../base/errors.ts'
 import { FLAGS } from '../../etcd/server/options/flag-table.ts'
 import type { Datasource } from '../../machine/cloudinit/datasource.ts'
 import { isButane } from '../../machine/cloudinit/user-data.ts'
 import { lintButane } from '../../machine/lint/butane.ts'
-import type { Finding } from '../../machine/lint/finding.ts'
 import { lintUserData } from '../../machine/lint/lint.ts'
 import { readScenario } from './parse.ts'
 
@@ -35,11 +35,11 @@ export function documentKind(raw: string): DocumentKind {
  *
  * @param raw Text, or packed bytes with one character each.
  */
-export function documentFindings(
+export function documentIssues(
   file: string,
   raw: string,
   options: DocumentOptions = {},
-): readonly Finding[] {
+): readonly Issue[] {
   const { read, datasource } = options
   const kind = documentKind(raw)
   if (kind === 'butane') return lintButane(file, raw, { datasource, flags: [...FLAGS.keys()] })
@@ -48,9 +48,9 @@ export function documentFindings(
   }
   try {
     const { warnings } = readScenario(raw, { file, read: read ?? (() => undefined) })
-    return warnings.map((mistake) => ({ severity: 'warning', mistake }))
+    return warnings
   } catch (thrown) {
     if (!(thrown instanceof SimError)) throw thrown
-    return thrown.mistakes.map((mistake) => ({ severity: 'error', mistake }))
+    return thrown.issues
   }
 }

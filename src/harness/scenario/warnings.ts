@@ -1,4 +1,4 @@
-import type { Mistake } from '../../base/errors.ts'
+import type { Issue } from '../../base/errors.ts'
 import { sayNames } from '../../base/text/name-list.ts'
 import type { Intervention } from '../../world/runtime/action.ts'
 import type { Scenario } from './scenario.ts'
@@ -9,7 +9,7 @@ type Start = Extract<Intervention, { readonly kind: 'start' }>
  * What a scenario is likely not to mean: user-data that name a discovery service which it does not have, and steps
  * that use the API of version 2 where etcd 3.4 has it off.
  */
-export const adviceFor = (file: string, scenario: Scenario): readonly Mistake[] => [
+export const adviceFor = (file: string, scenario: Scenario): readonly Issue[] => [
   ...unknownServices(file, scenario),
   ...closedApis(file, scenario),
 ]
@@ -17,7 +17,7 @@ export const adviceFor = (file: string, scenario: Scenario): readonly Mistake[] 
 /** A discovery URL in user-data, as an option, a flag or a variable. */
 const DISCOVERY = /^[^#\n]*?\bdiscovery(?:: *|=)["']?(https?:\/\/([^\s"'/:<]+)[^\s"'\\]*)/gim
 
-function unknownServices(file: string, scenario: Scenario): readonly Mistake[] {
+function unknownServices(file: string, scenario: Scenario): readonly Issue[] {
   const { machines, discovery } = scenario
   const known = new Set([
     ...(discovery === null ? [] : [discovery.ip, ...discovery.names]),
@@ -36,10 +36,11 @@ function unknownServices(file: string, scenario: Scenario): readonly Mistake[] {
     }
   }
   return [...asked].map(([host, { url, machines: who }]) => ({
+    severity: 'warning',
     code: 'SCENARIO_NO_SERVICE',
     file,
-    what: `The user-data of ${sayNames(who)} name the discovery service ${host}, which this story does not have: nobody will answer.`,
-    remedy:
+    message: `The user-data of ${sayNames(who)} name the discovery service ${host}, which this story does not have: nobody will answer.`,
+    hint:
       discovery === null
         ? `Add \`discovery: { url: ${url} }\`.`
         : `Write the host of \`discovery: url:\` into the user-data, or the other way round.`,
@@ -47,7 +48,7 @@ function unknownServices(file: string, scenario: Scenario): readonly Mistake[] {
 }
 
 /** Of machines with user-data nothing is said. */
-function closedApis(file: string, scenario: Scenario): readonly Mistake[] {
+function closedApis(file: string, scenario: Scenario): readonly Issue[] {
   const { edition, steps, machines } = scenario
   if (edition !== '3.4') return []
   const all = steps.flatMap(({ does }) => does)
@@ -65,10 +66,11 @@ function closedApis(file: string, scenario: Scenario): readonly Mistake[] {
     }),
   )
   return asked.map(({ name }) => ({
+    severity: 'warning',
     code: 'SCENARIO_V2_OFF',
     file,
-    what: `Steps use the v2 API of ${name}, which is off in etcd 3.4: every path answers 404.`,
-    remedy: `Start it with ETCD_ENABLE_V2: "true" in its env.`,
+    message: `Steps use the v2 API of ${name}, which is off in etcd 3.4: every path answers 404.`,
+    hint: `Start it with ETCD_ENABLE_V2: "true" in its env.`,
   }))
 }
 

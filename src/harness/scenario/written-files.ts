@@ -49,8 +49,8 @@ export function stepsOrFile<S>(
 export function isWritable(text: string): boolean {
   if (text.length > LONGEST_INSIDE) return false
   if (/^[\x20-\x7e]*$/.test(text)) return true
-  const { document, mistakes } = parseYaml(sourceText('', JSON.stringify([text])))
-  const [read] = mistakes.length === 0 ? (plainValue(document) as readonly unknown[]) : []
+  const { document, issues } = parseYaml(sourceText('', JSON.stringify([text])))
+  const [read] = issues.length === 0 ? (plainValue(document) as readonly unknown[]) : []
   return read === text
 }
 

@@ -1,19 +1,22 @@
 import * as z from 'zod'
-import { type Path, type Problem, problem } from './issues.ts'
+import { type Path, problem, type ScenarioIssue } from './issues.ts'
 import { scenarioSchema } from './schema.ts'
 
-type Issue = z.core.$ZodIssue
+type ZodIssue = z.core.$ZodIssue
 
 /**
  * What is wrong with the shape of a scenario's value, in words; empty when the shape is right.
  *
  * @param value What the file says, as plain data.
  */
-export function shapeProblems(value: unknown, issues: readonly Issue[]): readonly Problem[] {
+export function shapeProblems(
+  value: unknown,
+  issues: readonly ZodIssue[],
+): readonly ScenarioIssue[] {
   return issues.flatMap((issue) => fromIssue(issue, [], value))
 }
 
-function fromIssue(issue: Issue, parent: Path, value: unknown): readonly Problem[] {
+function fromIssue(issue: ZodIssue, parent: Path, value: unknown): readonly ScenarioIssue[] {
   const path = [...parent, ...issue.path.map(keyOf)]
   switch (issue.code) {
     case 'unrecognized_keys':
@@ -39,10 +42,10 @@ const keyOf = (key: PropertyKey): string | number => (typeof key === 'number' ? 
 
 /** The alternative that fits best is the one that got past the outermost check. */
 function fromUnion(
-  branches: readonly (readonly Issue[])[],
+  branches: readonly (readonly ZodIssue[])[],
   path: Path,
   value: unknown,
-): readonly Problem[] {
+): readonly ScenarioIssue[] {
   const closest = branches.find((branch) => !branch.some(isOutermost))
   if (closest !== undefined) return closest.flatMap((issue) => fromIssue(issue, path, value))
   const choices = branches.flatMap(choicesOf)
@@ -52,17 +55,17 @@ function fromUnion(
   return [wrongType(path, value, [...new Set(branches.flatMap(expectedBy))].join(' or '))]
 }
 
-const isOutermost = (issue: Issue): boolean =>
+const isOutermost = (issue: ZodIssue): boolean =>
   issue.path.length === 0 && issue.code !== 'unrecognized_keys'
 
-function expectedBy(branch: readonly Issue[]): readonly string[] {
+function expectedBy(branch: readonly ZodIssue[]): readonly string[] {
   return branch.flatMap((issue) => {
     if (issue.code === 'invalid_type') return [NAMES.get(issue.expected) ?? issue.expected]
     return issue.code === 'invalid_union' ? issue.errors.flatMap(expectedBy) : []
   })
 }
 
-function choicesOf(branch: readonly Issue[]): readonly string[] {
+function choicesOf(branch: readonly ZodIssue[]): readonly string[] {
   return branch.flatMap((issue) => (issue.code === 'invalid_value' ? issue.values.map(String) : []))
 }
 
@@ -92,13 +95,13 @@ function valueAt(value: unknown, path: Path): unknown {
   return here
 }
 
-function wrongValue(path: Path, value: unknown, known: readonly string[]): Problem {
+function wrongValue(path: Path, value: unknown, known: readonly string[]): ScenarioIssue {
   const found = valueAt(value, path)
   if (found === undefined) return missing(path)
   return problem('SCENARIO_WRONG_CHOICE', path, { name: shown(found), known })
 }
 
-function wrongType(path: Path, value: unknown, expected: string): Problem {
+function wrongType(path: Path, value: unknown, expected: string): ScenarioIssue {
   const found = valueAt(value, path)
   if (found === undefined) return missing(path)
   const key = String(path.at(-1) ?? 'title')
@@ -110,7 +113,7 @@ function wrongType(path: Path, value: unknown, expected: string): Problem {
   })
 }
 
-function missing(path: Path): Problem {
+function missing(path: Path): ScenarioIssue {
   const key = String(path.at(-1) ?? 'title')
   return problem('SCENARIO_MISSING_KEY', path.slice(0, -1), {
     key,

@@ -16,10 +16,10 @@ export function mendedDocument(text: string): string {
   let mended = withoutTabs(isHeaded ? text : withHeader(text))
   for (let round = 0; round < MOST; round += 1) {
     const source = sourceText('user-data', mended)
-    const mistake = explainYaml(source)
-    if (mistake === undefined) break
-    const place = { line: mistake.line ?? 1, column: mistake.column ?? 1 }
-    mended = mendYaml(source, place, mistake.code).text
+    const issue = explainYaml(source)
+    if (issue === undefined) break
+    const place = { line: issue.line ?? 1, column: issue.column ?? 1 }
+    mended = mendYaml(source, place, issue.code).text
   }
   for (let round = 0; round < MOST; round += 1) {
     const next = withKeyMended(mended)
@@ -50,28 +50,28 @@ function withoutTabs(text: string): string {
 /** The first key that is silently left out, where it is read; the same text when none can be helped. */
 function withKeyMended(text: string): string {
   const lines = text.split('\n')
-  for (const { mistake } of lintUserData('user-data', text)) {
-    const { code, what, remedy, line = 1 } = mistake
+  for (const issue of lintUserData('user-data', text)) {
+    const { code, message, hint, line = 1 } = issue
     const at = line - 1
-    const [, written = ''] = /"([^"]+)"/.exec(what) ?? []
-    const [, near] = /^Write "([^"]+)" if that is meant/.exec(remedy) ?? []
+    const [, written = ''] = /"([^"]+)"/.exec(message) ?? []
+    const [, near] = /^Write "([^"]+)" if that is meant/.exec(hint) ?? []
     if (code.endsWith('_UNKNOWN_KEY') && near !== undefined) {
       return lines.with(at, (lines[at] ?? '').replace(written, near)).join('\n')
     }
-    if (code.endsWith('_UNKNOWN_KEY') && remedy.includes('below "coreos:"')) {
+    if (code.endsWith('_UNKNOWN_KEY') && hint.includes('below "coreos:"')) {
       return shifted(lines, at, 2 - depthOf(lines[at])).join('\n')
     }
     const [before, own] = [depthOf(lines[at - 1]), depthOf(lines[at])]
-    if (code.endsWith('_UNKNOWN_KEY') && what.includes('under "coreos"') && before > own) {
+    if (code.endsWith('_UNKNOWN_KEY') && message.includes('under "coreos"') && before > own) {
       return shifted(lines, at, before - own).join('\n')
     }
     const url = URLS_OF_ETCD2.get(written.replace('_', '-'))
-    if (code.endsWith('_UNKNOWN_KEY') && what.includes('etcd2"') && url !== undefined) {
+    if (code.endsWith('_UNKNOWN_KEY') && message.includes('etcd2"') && url !== undefined) {
       const host = /: *"?(.*?):\d+/.exec(lines[at] ?? '')?.[1] ?? '$private_ipv4'
       const all = url.map((line) => `${' '.repeat(own)}${line.replace('HOST', host)}`)
       return lines.toSpliced(at, 1, ...all).join('\n')
     }
-    if (code.endsWith('_WRONG_TYPE') && remedy.startsWith('Begin each element')) {
+    if (code.endsWith('_WRONG_TYPE') && hint.startsWith('Begin each element')) {
       const below = lines[at + 1] ?? ''
       const named = /^( +)([\w@-]+\.[a-z]+):$/
       if (named.test(below)) {
@@ -81,7 +81,7 @@ function withKeyMended(text: string): string {
       }
       return lines.with(at + 1, below.replace(/^( *) {2}(?=\S)/, '$1- ')).join('\n')
     }
-    const isEmpty = code.endsWith('_WRONG_TYPE') && what.includes('and is empty')
+    const isEmpty = code.endsWith('_WRONG_TYPE') && message.includes('and is empty')
     if (isEmpty && /^etcd2?$/.test(written)) return withSettingsBelow(lines, at).join('\n')
   }
   return text

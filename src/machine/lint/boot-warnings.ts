@@ -23,10 +23,10 @@ const readFlaws = rememberSome((input: string): readonly DocumentFlaw[] => {
   const datasource = { type: input.slice(0, end), suppliesPrivate: false, suppliesPublic: false }
   const text = input.slice(end + 1)
   const isForButane = classifyUserData(text) === 'unknown' && isButane(text)
-  const findings = isForButane
+  const issues = isForButane
     ? lintButane('user-data', text, { datasource })
     : lintUserData('user-data', text, { datasource })
-  return findings.map(({ mistake: { code, line = 0, what, remedy } }) => ({
+  return issues.map(({ code, line = 0, message: what, hint: remedy }) => ({
     kind: 'config.flawed',
     code,
     line,

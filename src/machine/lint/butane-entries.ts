@@ -1,8 +1,8 @@
+import type { IssueText } from '../../base/text/source.ts'
 import { quoteShort } from '../../base/text/source.ts'
 import { nearestName } from '../../base/text/suggest.ts'
 import type { ButaneEntry } from '../ignition/butane-report.ts'
 import type { ButaneStruct, ButaneType } from '../ignition/butane-type.ts'
-import type { FindingText } from './finding.ts'
 
 /** Keys that people bring along from cloud-config or Container Linux Config. */
 const BROUGHT_ALONG: ReadonlyMap<string, string> = new Map([
@@ -18,20 +18,20 @@ const BROUGHT_ALONG: ReadonlyMap<string, string> = new Map([
 ])
 
 /** An entry of Butane's report as a finding, with what to do about it. */
-export function findingOf(schema: ButaneStruct, entry: ButaneEntry): FindingText {
+export function findingOf(schema: ButaneStruct, entry: ButaneEntry): IssueText {
   if (entry.isKey === true) return { severity: entry.kind, ...unusedKey(schema, entry) }
   return valueFinding(entry)
 }
 
 /** The same for an entry about a value. */
-export function valueFinding(entry: ButaneEntry): FindingText {
+export function valueFinding(entry: ButaneEntry): IssueText {
   const severity = entry.kind
   const known = KNOWN.find(({ pattern }) => pattern.test(entry.message))
   if (known === undefined) {
-    return { severity, code: 'REFUSED', what: sentence(entry.message), remedy: OTHERWISE }
+    return { severity, code: 'REFUSED', message: sentence(entry.message), hint: OTHERWISE }
   }
-  const { code, what, remedy } = known
-  return { severity, code, what: what ?? sentence(entry.message), remedy }
+  const { code, message, hint } = known
+  return { severity, code, message: message ?? sentence(entry.message), hint }
 }
 
 const OTHERWISE = 'Correct it as said, or leave the key out.'
@@ -39,7 +39,7 @@ const OTHERWISE = 'Correct it as said, or leave the key out.'
 const sentence = (message: string): string =>
   `${message.charAt(0).toUpperCase()}${message.slice(1).replace(/\.$/, '')}.`
 
-function unusedKey(schema: ButaneStruct, { path }: ButaneEntry): Omit<FindingText, 'severity'> {
+function unusedKey(schema: ButaneStruct, { path }: ButaneEntry): Omit<IssueText, 'severity'> {
   const name = String(path.at(-1))
   const known = keysAt(schema, path.slice(0, -1))
   const brought = BROUGHT_ALONG.get(name)
@@ -47,8 +47,8 @@ function unusedKey(schema: ButaneStruct, { path }: ButaneEntry): Omit<FindingTex
   const near = isHere ? brought : nearestName(name, known)
   return {
     code: 'UNKNOWN_KEY',
-    what: `Butane knows no key ${quoteShort(name)} here: it is left out, with all below it.`,
-    remedy: near === undefined ? `Use one of ${known.join(', ')}.` : `Write "${near}".`,
+    message: `Butane knows no key ${quoteShort(name)} here: it is left out, with all below it.`,
+    hint: near === undefined ? `Use one of ${known.join(', ')}.` : `Write "${near}".`,
   }
 }
 
@@ -66,70 +66,70 @@ interface Known {
   readonly pattern: RegExp
   readonly code: string
   /** Where Butane's own words do not say enough. */
-  readonly what?: string
-  readonly remedy: string
+  readonly message?: string
+  readonly hint: string
 }
 
 const KNOWN: readonly Known[] = [
   {
     pattern: /^context tree does not match/,
     code: 'EMPTY_SECTION',
-    what: 'Nothing stands below this key: it has no effect.',
-    remedy: 'Indent what belongs to it, or remove the key.',
+    message: 'Nothing stands below this key: it has no effect.',
+    hint: 'Indent what belongs to it, or remove the key.',
   },
   {
     pattern: /^duplicate entry/,
     code: 'DUPLICATE_ENTRY',
-    what: 'The list has this entry already, by the same name or path.',
-    remedy: 'Put both into one entry.',
+    message: 'The list has this entry already, by the same name or path.',
+    hint: 'Put both into one entry.',
   },
   {
     pattern: /^invalid systemd unit extension/,
     code: 'UNIT_SUFFIX',
-    what: 'The name of the unit is missing, or does not end as systemd wants it.',
-    remedy: 'Write it with its ending, such as "etcd-member.service".',
+    message: 'The name of the unit is missing, or does not end as systemd wants it.',
+    hint: 'Write it with its ending, such as "etcd-member.service".',
   },
   {
     pattern: /^invalid systemd drop-in extension/,
     code: 'DROP_IN_SUFFIX',
-    what: 'The name of the drop-in is missing, or does not end in ".conf".',
-    remedy: 'Write it as "20-clct-etcd-member.conf".',
+    message: 'The name of the drop-in is missing, or does not end in ".conf".',
+    hint: 'Write it as "20-clct-etcd-member.conf".',
   },
   {
     pattern: /^invalid unit content: found garbage/,
     code: 'UNIT_TEXT',
-    remedy: 'End the line behind the bracket; keep line ends by "contents: |" instead of ">".',
+    hint: 'End the line behind the bracket; keep line ends by "contents: |" instead of ">".',
   },
   {
     pattern: /^invalid unit content/,
     code: 'UNIT_TEXT',
-    remedy: 'Give every line the form NAME=value below a section such as [Service].',
+    hint: 'Give every line the form NAME=value below a section such as [Service].',
   },
   {
     pattern: /no install section/,
     code: 'NO_INSTALL_SECTION',
-    remedy: 'Add "[Install]" and "WantedBy=multi-user.target" to its contents.',
+    hint: 'Add "[Install]" and "WantedBy=multi-user.target" to its contents.',
   },
   {
     pattern: /^path not /,
     code: 'PATH',
-    remedy: 'Write the path from the root, such as "/etc/hostname".',
+    hint: 'Write the path from the root, such as "/etc/hostname".',
   },
-  { pattern: /^unreasonable mode/, code: 'MODE', remedy: 'Write it with a leading zero: "0644".' },
+  { pattern: /^unreasonable mode/, code: 'MODE', hint: 'Write it with a leading zero: "0644".' },
   {
     pattern: /^only one of the following/,
     code: 'TWO_SOURCES',
-    remedy: 'Keep one of the keys and remove the others.',
+    hint: 'Keep one of the keys and remove the others.',
   },
   {
     pattern: /^local file paths/,
     code: 'LOCAL_FILE',
-    what: 'Files beside the document are not read here.',
-    remedy: 'Put the text itself under "inline" or "contents".',
+    message: 'Files beside the document are not read here.',
+    hint: 'Put the text itself under "inline" or "contents".',
   },
   {
     pattern: /^path conflicts with systemd/,
     code: 'PATH_OF_UNIT',
-    remedy: 'Give the text under systemd.units only, or under storage.files only.',
+    hint: 'Give the text under systemd.units only, or under storage.files only.',
   },
 ]

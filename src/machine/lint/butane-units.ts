@@ -1,3 +1,4 @@
+import type { IssueText } from '../../base/text/source.ts'
 import { quoteShort } from '../../base/text/source.ts'
 import type { Datasource } from '../cloudinit/datasource.ts'
 import { flagOf, structOf, structsOf, type TypedStruct, textOf } from '../cloudinit/decode.ts'
@@ -7,7 +8,6 @@ import { METADATA_FILES, METADATA_UNIT, metadataNames } from '../systemd/afterbu
 import { loadUnit, type UnitDefinition } from '../systemd/unit.ts'
 import { parseUnitFile } from '../systemd/unit-file.ts'
 import { hiddenPeers, unknownFlags } from './etcd-command.ts'
-import type { FindingText } from './finding.ts'
 import { type UnitTextAt, type UnitTrouble, warning } from './unit-issue.ts'
 
 /** What a Butane document is judged for. */
@@ -71,8 +71,8 @@ function neverStarted(unit: TypedStruct, path: ButanePath): readonly UnitTrouble
   if (!isConfigured || unit.fields.has('enabled') || flagOf(unit, 'mask')) return []
   const name = textOf(unit, 'name')
   if (name !== 'etcd-member.service') return []
-  const what = `The drop-ins of ${name} are written, but nothing starts it.`
-  const text = warning('NEVER_STARTED', what, 'Add "enabled: true" to the unit.')
+  const message = `The drop-ins of ${name} are written, but nothing starts it.`
+  const text = warning('NEVER_STARTED', message, 'Add "enabled: true" to the unit.')
   return [{ path, line: undefined, text }]
 }
 
@@ -111,10 +111,10 @@ function untold({ text, at }: UnitTextAt, told: readonly string[]): readonly Uni
     [...line.matchAll(/\$\{(COREOS_[A-Z0-9_]+)\}/g)].flatMap(([, name = '']): UnitTrouble[] => {
       if (seen.has(name)) return []
       seen.add(name)
-      const what = `Nobody sets ${name} on this platform: it becomes empty.`
+      const message = `Nobody sets ${name} on this platform: it becomes empty.`
       const known = told.filter((variable) => /_(IP|HOSTNAME)/.test(variable)).join(', ')
-      const remedy = told.length === 0 ? 'Write the address itself.' : `Use one of ${known}.`
-      return [{ path: at, line: position + 1, text: warning('UNKNOWN_VARIABLE', what, remedy) }]
+      const hint = told.length === 0 ? 'Write the address itself.' : `Use one of ${known}.`
+      return [{ path: at, line: position + 1, text: warning('UNKNOWN_VARIABLE', message, hint) }]
     }),
   )
 }
@@ -131,26 +131,26 @@ function unwritten(
   ]
   if (lacks.length === 0) return []
   const lines = lacks.map((key) => `"${key}=${METADATA_UNIT}"`).join(' and ')
-  const remedy = `Write ${lines} in the section [Unit].`
+  const hint = `Write ${lines} in the section [Unit].`
   return texts.flatMap(({ text, at }) =>
     text.split('\n').flatMap((line, position): UnitTrouble[] => {
       const [, file = ''] = /^\s*EnvironmentFile=-?(\S+)/.exec(line) ?? []
       if (!METADATA_FILES.some((known) => known === file)) return []
-      const what = `${METADATA_UNIT} writes ${file}, and nothing makes it do so before ${name} starts.`
-      return [{ path: at, line: position + 1, text: warning('METADATA_UNWRITTEN', what, remedy) }]
+      const message = `${METADATA_UNIT} writes ${file}, and nothing makes it do so before ${name} starts.`
+      return [{ path: at, line: position + 1, text: warning('METADATA_UNWRITTEN', message, hint) }]
     }),
   )
 }
 
-function ignoredLine(problem: string): FindingText {
-  const what = `systemd ignores this line: ${problem.replace(/,? [Ii]gnoring( line)?\.?$/, '')}.`
-  const remedy = /Unknown key '--/.test(problem)
+function ignoredLine(problem: string): IssueText {
+  const message = `systemd ignores this line: ${problem.replace(/,? [Ii]gnoring( line)?\.?$/, '')}.`
+  const hint = /Unknown key '--/.test(problem)
     ? 'End the line above with a backslash, and nothing behind it.'
     : 'Correct the line, or remove it.'
-  return warning('IGNORED_LINE', what.replace('..', '.'), remedy)
+  return warning('IGNORED_LINE', message.replace('..', '.'), hint)
 }
 
-const placeholder = (found: string): FindingText =>
+const placeholder = (found: string): IssueText =>
   warning(
     'TOKEN_PLACEHOLDER',
     `The text still holds the placeholder ${quoteShort(found)} of the documentation.`,
@@ -167,12 +167,12 @@ const BLANK_BEHIND = warning(
 function wholeTroubles(definition: UnitDefinition, path: ButanePath): readonly UnitTrouble[] {
   const { name, refusal, commands, environment } = definition
   if (refusal !== null) {
-    const remedy = /more than one ExecStart=/.test(refusal)
+    const hint = /more than one ExecStart=/.test(refusal)
       ? 'Write an empty "ExecStart=" before the new one.'
       : 'Correct the settings that it names.'
     const isMasked = refusal === `Unit ${name} is masked.`
-    const what = `systemd will not start ${name}: ${refusal.replace(/ Refusing\.$/, '')}`
-    return isMasked ? [] : [{ path, line: undefined, text: warning('UNIT_REFUSED', what, remedy) }]
+    const message = `systemd will not start ${name}: ${refusal.replace(/ Refusing\.$/, '')}`
+    return isMasked ? [] : [{ path, line: undefined, text: warning('UNIT_REFUSED', message, hint) }]
   }
   if (name !== 'etcd-member.service') return []
   const words = commands.flatMap((command) => command.words)
@@ -181,8 +181,8 @@ function wholeTroubles(definition: UnitDefinition, path: ButanePath): readonly U
     const variable = `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`
     // The wrapper takes the name's variable away when the flag is given.
     if (flag === 'name' || !environment.has(variable)) return []
-    const what = `The flag --${flag} and the variable ${variable} are both set: etcd does not start.`
-    const remedy = `Remove the flag, and set ${variable} alone.`
-    return [{ path, line: undefined, text: warning('FLAG_AND_VARIABLE', what, remedy) }]
+    const message = `The flag --${flag} and the variable ${variable} are both set: etcd does not start.`
+    const hint = `Remove the flag, and set ${variable} alone.`
+    return [{ path, line: undefined, text: warning('FLAG_AND_VARIABLE', message, hint) }]
   })
 }

@@ -1,9 +1,10 @@
-import type { Mistake } from '../../base/errors.ts'
+import type { Issue } from '../../base/errors.ts'
 import { GO_YAML_3 } from '../../base/go/libyaml-dialect.ts'
 import type { Mark } from '../../base/go/libyaml-error.ts'
 import { type LibyamlDocument, readLibyaml } from '../../base/go/libyaml-parser.ts'
+import type { IssueText } from '../../base/text/source.ts'
 import {
-  mistakeAt,
+  issueAt,
   type Place,
   placeAt,
   type SourceText,
@@ -26,7 +27,7 @@ import type { ButaneType } from '../ignition/butane-type.ts'
 import { findingOf } from './butane-entries.ts'
 import { type ButaneLintOptions, unitTroubles } from './butane-units.ts'
 import { olderTranspiler } from './container-linux-config.ts'
-import { type Finding, type FindingText, inFileOrder } from './finding.ts'
+import { inFileOrder } from './issues.ts'
 import { explainFailure } from './parse-errors.ts'
 import { mendYaml } from './repair-yaml.ts'
 import type { UnitTrouble } from './unit-issue.ts'
@@ -45,19 +46,18 @@ const TOP: Mark = { index: 0, line: 0, column: 0 }
  * METADATA_UNWRITTEN, UNKNOWN_FLAG, LOOPBACK_ADDRESS, and OLDER_TRANSPILER, which comes alone.
  *
  */
-export function lintButane(file: string, text: string, options: ButaneLintOptions = {}): Finding[] {
+export function lintButane(file: string, text: string, options: ButaneLintOptions = {}): Issue[] {
   const source = sourceText(file, text)
   const unreadable = unreadableText(source, MAX_TEXT_LENGTH)
-  if (unreadable !== undefined) return [{ severity: 'error', mistake: unreadable }]
+  if (unreadable !== undefined) return [unreadable]
   const older = olderTranspiler(source)
   if (older !== undefined) return [older]
-  const { parsed, mistakes } = readMending(source)
-  const findings = mistakes.map((mistake): Finding => ({ severity: 'error', mistake }))
+  const { parsed, issues } = readMending(source)
   const document = readLibyaml(parsed.text, GO_YAML_3)
   if (document.kind === 'document') {
-    lintDocument({ source, parsed, document, findings, options })
+    lintDocument({ source, parsed, document, issues, options })
   }
-  return inFileOrder(findings)
+  return inFileOrder(issues)
 }
 
 interface Linting {
@@ -65,7 +65,7 @@ interface Linting {
   /** The source with its YAML mended. */
   readonly parsed: SourceText
   readonly document: LibyamlDocument
-  readonly findings: Finding[]
+  readonly issues: Issue[]
   readonly options: ButaneLintOptions
 }
 
@@ -117,27 +117,27 @@ function translatorFor(linting: Linting, common: TypedStruct | undefined): Trans
   noteAt(linting, markOf(linting, [isVariant ? 'version' : 'variant']), {
     severity: 'error',
     code: isVariant ? 'VERSION' : 'VARIANT',
-    what: isVariant
+    message: isVariant
       ? `Butane knows no version "${version}" of variant "${variant}".`
       : `Butane documents for Flatcar have the variant "flatcar"; here ${given}.`,
-    remedy: isVariant ? 'Write "version: 1.0.0" or "version: 1.1.0".' : 'Write "variant: flatcar".',
+    hint: isVariant ? 'Write "version: 1.0.0" or "version: 1.1.0".' : 'Write "variant: flatcar".',
   })
   return FALLBACK
 }
 
-const yamlProblem = (message: string): FindingText => ({
+const yamlProblem = (message: string): IssueText => ({
   severity: 'error',
   code: 'YAML',
-  what: `The document cannot be read: ${message.replace(/^yaml: /, '')}.`,
-  remedy: 'Give what it names only once, or in the form that is expected.',
+  message: `The document cannot be read: ${message.replace(/^yaml: /, '')}.`,
+  hint: 'Give what it names only once, or in the form that is expected.',
 })
 
-function misfitText({ problem }: Misfit): FindingText {
+function misfitText({ problem }: Misfit): IssueText {
   const [, name, line] = /^mapping key (".*") already defined at line (\d+)$/.exec(problem) ?? []
   if (name !== undefined) {
-    const what = `The key ${name} stands in line ${line} already; Butane refuses the document.`
-    const remedy = 'Keep one of the two.'
-    return { severity: 'error', code: 'DUPLICATE_KEY', what, remedy }
+    const message = `The key ${name} stands in line ${line} already; Butane refuses the document.`
+    const hint = 'Keep one of the two.'
+    return { severity: 'error', code: 'DUPLICATE_KEY', message, hint }
   }
   const [, tag = '', value = '', into = ''] =
     /^cannot unmarshal (\S+)( `.*`)? into (.*)$/s.exec(problem) ?? []
@@ -145,8 +145,8 @@ function misfitText({ problem }: Misfit): FindingText {
   return {
     severity: 'error',
     code: 'WRONG_TYPE',
-    what: `Here stands ${NOUNS.get(tag) ?? 'a value'}${value}; ${wanted[0]} is expected.`,
-    remedy: wanted[1],
+    message: `Here stands ${NOUNS.get(tag) ?? 'a value'}${value}; ${wanted[0]} is expected.`,
+    hint: wanted[1],
   }
 }
 
@@ -189,37 +189,35 @@ function markOf({ document }: Linting, path: ButanePath): Mark {
   return exact?.at ?? entryMark(document, { kind: 'error', path, message: '' })
 }
 
-function noteAt(linting: Linting, at: Mark, text: FindingText): void {
+function noteAt(linting: Linting, at: Mark, text: IssueText): void {
   push(linting, placeAt(linting.parsed, at.index), text)
 }
 
-function push({ source, findings }: Linting, place: Place, text: FindingText): void {
-  const { severity, code, what, remedy } = text
-  const mistake = mistakeAt(source, place, { code: `BUTANE_${code}`, what, remedy })
-  findings.push({ severity, mistake })
+function push({ source, issues }: Linting, place: Place, text: IssueText): void {
+  issues.push(issueAt(source, place, { ...text, code: `BUTANE_${text.code}` }))
 }
 
 interface Mended {
   readonly parsed: SourceText
   /** Of the text as it was. */
-  readonly mistakes: readonly Mistake[]
+  readonly issues: Issue[]
 }
 
 /** The text with its YAML mended, and what had to be. */
 function readMending(source: SourceText): Mended {
-  const mistakes: Mistake[] = []
+  const issues: Issue[] = []
   // A byte order mark would become part of the first key.
   let parsed = sourceText(source.file, source.text.replace(/^\ufeff/, ''))
   for (let round = 0; round < MOST_MENDED; round += 1) {
     const document = readLibyaml(parsed.text, GO_YAML_3)
     if (document.kind !== 'failed') break
-    const mistake = explainFailure(parsed, document, belongs)
-    const { line = 1, column = 1, code, what, remedy } = mistake
+    const issue = explainFailure(parsed, document, belongs)
+    const { line = 1, column = 1, code, message, hint } = issue
     const ours = code.replace(/^CLOUD_CONFIG/, 'BUTANE')
-    mistakes.push(mistakeAt(source, { line, column }, { code: ours, what, remedy }))
+    issues.push(issueAt(source, { line, column }, { code: ours, message, hint }))
     parsed = mendYaml(parsed, { line, column }, code, { failedLine, belongs })
   }
-  return { parsed, mistakes }
+  return { parsed, issues }
 }
 
 function failedLine(text: string): number {

@@ -1,5 +1,5 @@
-import { mistakeAt, type SourceText } from '../../base/text/source.ts'
-import type { Finding } from './finding.ts'
+import type { Issue } from '../../base/errors.ts'
+import { issueAt, type SourceText } from '../../base/text/source.ts'
 
 /** Sections that only a Container Linux Config has. */
 const SECTION = /^(etcd|flannel|locksmith|update|networkd|docker):/m
@@ -11,27 +11,24 @@ const WRAPPER = '/usr/lib/flatcar/etcd-wrapper'
  *
  * Source: container-linux-config-transpiler 0.9, doc/configuration.md.
  */
-export function olderTranspiler(source: SourceText): Finding | undefined {
+export function olderTranspiler(source: SourceText): Issue | undefined {
   const { text } = source
   const section = SECTION.exec(text)
   if (section === null || /^variant:/m.test(text)) return undefined
   const line = text.slice(0, section.index).split('\n').length
-  const what = 'This is a Container Linux Config, for the transpiler `ct`'
-  return {
-    severity: 'error',
-    mistake: mistakeAt(
-      source,
-      { line, column: 1 },
-      {
-        code: 'BUTANE_OLDER_TRANSPILER',
-        what: `${what}: Butane has no section "${section[1]}".`,
-        remedy: remedyFor(text),
-      },
-    ),
-  }
+  const message = 'This is a Container Linux Config, for the transpiler `ct`'
+  return issueAt(
+    source,
+    { line, column: 1 },
+    {
+      code: 'BUTANE_OLDER_TRANSPILER',
+      message: `${message}: Butane has no section "${section[1]}".`,
+      hint: hintFor(text),
+    },
+  )
 }
 
-function remedyFor(text: string): string {
+function hintFor(text: string): string {
   const flags = flagsOf(text)
   const command = `"ExecStart=${[WRAPPER, ...flags].join(' ')}"`
   const etcd = `write a drop-in of etcd-member.service with "ExecStart=" and ${command}`

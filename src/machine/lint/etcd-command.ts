@@ -24,9 +24,9 @@ export const unknownFlags = (
     [...line.matchAll(/(?:^|\s)--?([a-z][\w.-]*)/g)].flatMap(([, flag = '']): UnitTrouble[] => {
       if (known.includes(flag)) return []
       const near = nearestName(flag, known)
-      const what = `etcd knows no flag --${flag}: it does not start.`
-      const remedy = near === undefined ? 'Correct its name, or leave it out.' : `Write --${near}.`
-      return [{ path, line: at + 1, text: warning('UNKNOWN_FLAG', what, remedy) }]
+      const message = `etcd knows no flag --${flag}: it does not start.`
+      const hint = near === undefined ? 'Correct its name, or leave it out.' : `Write --${near}.`
+      return [{ path, line: at + 1, text: warning('UNKNOWN_FLAG', message, hint) }]
     }),
   )
 
@@ -47,13 +47,13 @@ export function hiddenPeers(texts: readonly UnitTextAt[]): readonly UnitTrouble[
         if (!isHidden || /^\s*[#;]/.test(line)) return []
         const flag = name.toLowerCase().replaceAll('_', '-')
         const isListen = flag.startsWith('listen')
-        const what = isListen
+        const message = isListen
           ? `etcd listens for the other members on ${value}, where only its own machine can call it.`
           : `The other members are told to call ${value}, which leads each of them to itself.`
-        const remedy = isListen
+        const hint = isListen
           ? 'Write http://0.0.0.0:2380, or the address of the machine.'
           : 'Write the address at which the others reach the machine.'
-        return [{ path, line: at + 1, text: warning('LOOPBACK_ADDRESS', what, remedy) }]
+        return [{ path, line: at + 1, text: warning('LOOPBACK_ADDRESS', message, hint) }]
       }),
     ),
   )

@@ -1,5 +1,5 @@
 import type { LibyamlNode } from '../../base/go/libyaml-parser.ts'
-import type { FindingText } from './finding.ts'
+import type { IssueText } from '../../base/text/source.ts'
 import { entriesOf, itemsOf, type Lint, note, textAt, valueAt } from './node.ts'
 
 /** The drop-in into which coreos-cloudinit writes the settings below `etcd` and `etcd2`. */
@@ -16,7 +16,7 @@ export function otherEtcd(
   lint: Lint,
   section: string,
   started: ReadonlySet<string>,
-): FindingText | undefined {
+): IssueText | undefined {
   const other = section === 'etcd' ? 'etcd2' : 'etcd'
   const coreos = valueAt(lint, lint.document.root ?? undefined, 'coreos')
   const hasOwn = valueAt(lint, coreos, other) !== undefined
@@ -24,8 +24,8 @@ export function otherEtcd(
   return {
     severity: 'warning',
     code: 'OTHER_ETCD',
-    what: `"${section}" is configured here, and ${other}.service is started, which does not read it: it runs without settings.`,
-    remedy: `Write \`- name: ${section}.service\` in place of ${other}.service, or the settings of ${other} below "${other}".`,
+    message: `"${section}" is configured here, and ${other}.service is started, which does not read it: it runs without settings.`,
+    hint: `Write \`- name: ${section}.service\` in place of ${other}.service, or the settings of ${other} below "${other}".`,
   }
 }
 
@@ -44,8 +44,8 @@ export function lintBothEtcds(lint: Lint, units: readonly LibyamlNode[]): void {
   note(lint, valueAt(lint, last, 'name')?.at ?? last.at, {
     severity: 'warning',
     code: 'BOTH_ETCDS',
-    what: `${first} and ${names.at(-1)} are both started, and each stops the other: ${names.at(-1)} stays, as it comes last.`,
-    remedy: `Leave ${idle ?? 'etcd'}.service out${idle === undefined ? '' : `: it has no settings here`}.`,
+    message: `${first} and ${names.at(-1)} are both started, and each stops the other: ${names.at(-1)} stays, as it comes last.`,
+    hint: `Leave ${idle ?? 'etcd'}.service out${idle === undefined ? '' : `: it has no settings here`}.`,
   })
 }
 
@@ -70,8 +70,8 @@ export function lintOverridden(lint: Lint, unit: LibyamlNode, name: string): voi
       note(lint, content.at, {
         severity: 'warning',
         code: 'SET_TWICE',
-        what: `${file} sets ${variable}, and so does "${written}" below "${section}": ${winner} counts, and ${loser} does not, as ${OWN_DROP_IN} comes ${file > OWN_DROP_IN ? 'before' : 'after'} it.`,
-        remedy: `Say it once: leave ${variable} out of the drop-in.`,
+        message: `${file} sets ${variable}, and so does "${written}" below "${section}": ${winner} counts, and ${loser} does not, as ${OWN_DROP_IN} comes ${file > OWN_DROP_IN ? 'before' : 'after'} it.`,
+        hint: `Say it once: leave ${variable} out of the drop-in.`,
       })
     }
   }
@@ -93,8 +93,8 @@ export function lintUnset(lint: Lint, units: readonly LibyamlNode[]): void {
     note(lint, name.at, {
       severity: 'warning',
       code: 'NO_SETTINGS',
-      what: `${section}.service is started without any settings: every machine that boots with this founds a cluster of its own.`,
-      remedy: `Write a discovery URL and the machine's addresses below "${section}:".`,
+      message: `${section}.service is started without any settings: every machine that boots with this founds a cluster of its own.`,
+      hint: `Write a discovery URL and the machine's addresses below "${section}:".`,
     })
   }
 }

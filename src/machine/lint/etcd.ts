@@ -37,8 +37,9 @@ function lintDiscovery(lint: Lint, etcd: LibyamlNode): void {
     note(lint, (discovery ?? etcd).at, {
       severity: 'warning',
       code: 'NO_DISCOVERY',
-      what: 'No discovery URL is given: every machine that boots with this founds a cluster of its own.',
-      remedy: `Add \`discovery: ${EXAMPLE}\` with a fresh token.`,
+      message:
+        'No discovery URL is given: every machine that boots with this founds a cluster of its own.',
+      hint: `Add \`discovery: ${EXAMPLE}\` with a fresh token.`,
     })
     return
   }
@@ -52,8 +53,8 @@ function discoveryProblem(text: string) {
     return {
       severity: 'warning',
       code: 'TOKEN_PLACEHOLDER',
-      what: `The discovery URL still holds the placeholder of the documentation: ${shown}.`,
-      remedy: 'Put a fresh token in its place; `curl https://discovery.etcd.io/new` gives one.',
+      message: `The discovery URL still holds the placeholder of the documentation: ${shown}.`,
+      hint: 'Put a fresh token in its place; `curl https://discovery.etcd.io/new` gives one.',
     } as const
   }
   const isUrl = parseRequestUri(text).kind === 'url'
@@ -61,8 +62,8 @@ function discoveryProblem(text: string) {
     return {
       severity: 'warning',
       code: 'DISCOVERY_URL',
-      what: `The discovery URL ${shown} is no URL with a scheme and a host: etcd cannot ask it.`,
-      remedy: `Write it as in ${EXAMPLE}.`,
+      message: `The discovery URL ${shown} is no URL with a scheme and a host: etcd cannot ask it.`,
+      hint: `Write it as in ${EXAMPLE}.`,
     } as const
   }
   const token = PUBLIC_SERVICE.exec(text)?.[1]
@@ -70,8 +71,8 @@ function discoveryProblem(text: string) {
   return {
     severity: 'warning',
     code: 'TOKEN_SHAPE',
-    what: `${quoteShort(token)} is no token of the public service: those are 32 digits from 0-9 and a-f.`,
-    remedy: `Write it as in ${EXAMPLE}.`,
+    message: `${quoteShort(token)} is no token of the public service: those are 32 digits from 0-9 and a-f.`,
+    hint: `Write it as in ${EXAMPLE}.`,
   } as const
 }
 
@@ -91,10 +92,10 @@ function lintPeerUrls(lint: Lint, etcd2: LibyamlNode): void {
     note(lint, value.at, {
       severity: 'warning',
       code: 'LOOPBACK_ADDRESS',
-      what: option.startsWith('listen')
+      message: option.startsWith('listen')
         ? `etcd listens for the other members on ${quoteShort(text)}, where only its own machine can call it.`
         : `Other machines are told to find this one at ${quoteShort(text)}, which leads each of them to itself.`,
-      remedy: `Write \`${option}: http://$private_ipv4:2380\`.`,
+      hint: `Write \`${option}: http://$private_ipv4:2380\`.`,
     })
   }
 }
@@ -110,8 +111,8 @@ function lintReach(lint: Lint, etcd: LibyamlNode): void {
       note(lint, value.at, {
         severity: 'warning',
         code: 'LOOPBACK_ADDRESS',
-        what: `Other machines are told to find this one at ${quoteShort(text)}, which leads each of them to itself.`,
-        remedy: `Write \`${option}: ${reachable(option)}\`.`,
+        message: `Other machines are told to find this one at ${quoteShort(text)}, which leads each of them to itself.`,
+        hint: `Write \`${option}: ${reachable(option)}\`.`,
       })
     }
   }
@@ -119,8 +120,8 @@ function lintReach(lint: Lint, etcd: LibyamlNode): void {
   note(lint, etcd.at, {
     severity: 'warning',
     code: 'LOOPBACK_ADDRESS',
-    what: `Without ${missing.map((option) => `"${option}"`).join(' and ')} this machine gives out 127.0.0.1, where no other machine finds it.`,
-    remedy: `Add ${missing.map((option) => `\`${option}: ${reachable(option)}\``).join(' and ')}.`,
+    message: `Without ${missing.map((option) => `"${option}"`).join(' and ')} this machine gives out 127.0.0.1, where no other machine finds it.`,
+    hint: `Add ${missing.map((option) => `\`${option}: ${reachable(option)}\``).join(' and ')}.`,
   })
 }
 
@@ -134,11 +135,11 @@ function lintQuoting(lint: Lint, option: string, node: LibyamlNode): void {
   note(lint, node.at, {
     severity: 'warning',
     code: 'QUOTE_IN_OPTION',
-    what:
+    message:
       odd === '"'
         ? `The quote in the value of "${option}" ends it in the generated drop-in: systemd ignores the line.`
         : `The "%" in the value of "${option}" begins a specifier of systemd, such as %m for the machine id.`,
-    remedy: odd === '"' ? 'Leave it out.' : 'Write "%%" if a percent sign is meant.',
+    hint: odd === '"' ? 'Leave it out.' : 'Write "%%" if a percent sign is meant.',
   })
 }
 
@@ -153,31 +154,31 @@ function lintAddress(lint: Lint, node: LibyamlNode | undefined, option: string):
     note(lint, node.at, {
       severity: 'warning',
       code: 'ADDRESS_WITH_SCHEME',
-      what: `The value of "${option}" is host and port; with the scheme in ${quoteShort(text)} etcd 0.4 does not start.`,
-      remedy: example,
+      message: `The value of "${option}" is host and port; with the scheme in ${quoteShort(text)} etcd 0.4 does not start.`,
+      hint: example,
     })
   } else if (/\$/.test(filled)) {
     note(lint, node.at, {
       severity: 'warning',
       code: 'UNKNOWN_VARIABLE',
-      what: `${quoteShort(text)} holds a variable that is not replaced; only $private_ipv4, $public_ipv4 and their ipv6 are.`,
-      remedy: example,
+      message: `${quoteShort(text)} holds a variable that is not replaced; only $private_ipv4, $public_ipv4 and their ipv6 are.`,
+      hint: example,
     })
   } else if (splitHostPort(filled)?.host === '') {
     note(lint, node.at, {
       severity: 'warning',
       code: 'ADDRESS_WITHOUT_HOST',
-      what: isBound
+      message: isBound
         ? `The value of "${option}" has a port and no host: with ${quoteShort(text)} etcd 0.4 does not start.`
         : `The value of "${option}" has a port and no host: ${quoteShort(text)} is no address that others can call.`,
-      remedy: isBound ? `Write \`${option}: 0.0.0.0\`.` : example,
+      hint: isBound ? `Write \`${option}: 0.0.0.0\`.` : example,
     })
   } else if (splitHostPort(filled) === undefined && !isBound) {
     note(lint, node.at, {
       severity: 'warning',
       code: 'ADDRESS_WITHOUT_PORT',
-      what: `The value of "${option}" must be host and port; ${quoteShort(text)} is not, and etcd 0.4 does not start.`,
-      remedy: example,
+      message: `The value of "${option}" must be host and port; ${quoteShort(text)} is not, and etcd 0.4 does not start.`,
+      hint: example,
     })
   }
 }

@@ -25,8 +25,8 @@ export function lintKeys(lint: Lint): void {
   note(lint, root.at, {
     severity: 'error',
     code: 'ROOT',
-    what: `The document is a ${found?.kind === 'list' ? 'list' : 'text'}, not a map of keys: nothing of it is applied.`,
-    remedy: 'Begin it with a key at the left margin, such as "coreos:".',
+    message: `The document is a ${found?.kind === 'list' ? 'list' : 'text'}, not a map of keys: nothing of it is applied.`,
+    hint: 'Begin it with a key at the left margin, such as "coreos:".',
   })
 }
 
@@ -103,7 +103,7 @@ function unknownKey(lint: Lint, entry: LintEntry, schema: StructSchema, path: st
   const home = HOMES.find(([, fields]) => fields.fields.has(name))?.[0]
   const near = nearestName(written, [...schema.fields.keys()].map(dashed))
   const isOfOldEtcd = path.endsWith('etcd2') && /^(?:peer_)?addr$/.test(name)
-  const remedy = isOfOldEtcd
+  const hint = isOfOldEtcd
     ? 'etcd 2 has URLs in its place: write "initial-advertise-peer-urls", "listen-peer-urls", "advertise-client-urls" and "listen-client-urls".'
     : home !== undefined && path !== home
       ? `Indent it, so that it stands below "${home}:".`
@@ -113,8 +113,8 @@ function unknownKey(lint: Lint, entry: LintEntry, schema: StructSchema, path: st
   note(lint, key, {
     severity: 'warning',
     code: 'UNKNOWN_KEY',
-    what: `The key ${quoteShort(written)} is not known ${where}: it is silently left out.`,
-    remedy,
+    message: `The key ${quoteShort(written)} is not known ${where}: it is silently left out.`,
+    hint,
   })
 }
 
@@ -125,8 +125,8 @@ function duplicateKey(lint: Lint, { written, key }: LintEntry, schema: Schema): 
   note(lint, key, {
     severity: 'warning',
     code: 'DUPLICATE_KEY',
-    what: `The key ${quoteShort(written)} stands here a second time; only the last one counts.`,
-    remedy: 'Keep one of them.',
+    message: `The key ${quoteShort(written)} stands here a second time; only the last one counts.`,
+    hint: 'Keep one of them.',
   })
 }
 
@@ -134,8 +134,8 @@ function etcd2Only(lint: Lint, { written, key }: LintEntry): void {
   note(lint, key, {
     severity: 'warning',
     code: 'ETCD2_OPTION',
-    what: `The option ${quoteShort(written)} is one of etcd 2: etcd 0.4 does not know it.`,
-    remedy: 'Move it to a section "etcd2:", or remove it.',
+    message: `The option ${quoteShort(written)} is one of etcd 2: etcd 0.4 does not know it.`,
+    hint: 'Move it to a section "etcd2:", or remove it.',
   })
 }
 
@@ -161,8 +161,8 @@ function wrongType(lint: Lint, entry: LintEntry, schema: Schema, found: LibyamlN
   note(lint, entry.key, {
     severity: 'warning',
     code: 'WRONG_TYPE',
-    what: `${sayName(entry)} must be ${TYPES[schema.kind]}, and is ${sayFound(found)}: it is silently left out.`,
-    remedy: remedyFor(schema, found),
+    message: `${sayName(entry)} must be ${TYPES[schema.kind]}, and is ${sayFound(found)}: it is silently left out.`,
+    hint: remedyFor(schema, found),
   })
 }
 
@@ -213,10 +213,10 @@ function invalidValue(lint: Lint, entry: LintEntry, valid: RegExp, text: string)
   note(lint, entry.value.at, {
     severity: 'error',
     code: 'INVALID_VALUE',
-    what: isCommand
+    message: isCommand
       ? `No command of systemd is called ${quoteShort(text)}: applying stops there, and no later unit is started.`
       : `The value ${quoteShort(text)} is not valid for ${quoteShort(entry.written)}.`,
-    remedy: isCommand
+    hint: isCommand
       ? `Write ${near === undefined ? `one of ${COMMANDS.join(', ')}` : `"${near}"`}.`
       : `Write ${VALID.get(entry.name) ?? `one that matches ${valid.source}`}.`,
   })

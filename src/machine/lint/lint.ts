@@ -1,11 +1,17 @@
-import type { Mistake } from '../../base/errors.ts'
+import type { Issue } from '../../base/errors.ts'
 import { readLibyaml } from '../../base/go/libyaml-parser.ts'
-import { type Place, quoteShort, type SourceText, sourceText } from '../../base/text/source.ts'
+import {
+  excerptAt,
+  type Place,
+  quoteShort,
+  type SourceText,
+  sourceText,
+} from '../../base/text/source.ts'
 import type { Datasource } from '../cloudinit/datasource.ts'
 import { classifyUserData, isIgnitionText, openUserData } from '../cloudinit/user-data.ts'
 import { lintEtcd } from './etcd.ts'
-import { type Finding, findingAt, inFileOrder } from './finding.ts'
 import { lintIgnition } from './ignition.ts'
+import { cloudConfigIssueAt, inFileOrder } from './issues.ts'
 import { lintKeys } from './keys.ts'
 import { itemsOf, type Lint, note, textAt, valueAt } from './node.ts'
 import { explainCloudConfig, explainYaml } from './parse-errors.ts'
@@ -39,16 +45,16 @@ export interface LintOptions {
  *
  * @param raw Text, or packed bytes with one character each.
  */
-export function lintUserData(file: string, raw: string, options: LintOptions = {}): Finding[] {
+export function lintUserData(file: string, raw: string, options: LintOptions = {}): Issue[] {
   const { text, problem } = openUserData(raw)
   if (problem !== undefined) return [packed(file, problem)]
   const source = sourceText(file, text)
   if (isIgnitionText(text)) return lintIgnition(file, text, options.datasource)
   switch (classifyUserData(text)) {
     case 'empty':
-      return [findingAt(source, TOP, EMPTY)]
+      return [cloudConfigIssueAt(source, TOP, EMPTY)]
     case 'script':
-      return [findingAt(source, TOP, SCRIPT)]
+      return [cloudConfigIssueAt(source, TOP, SCRIPT)]
     case 'ignition':
       return []
     default:
@@ -61,41 +67,40 @@ const TOP: Place = { line: 1, column: 1 }
 const EMPTY = {
   severity: 'warning',
   code: 'EMPTY',
-  what: 'The file is empty: the machine boots, and nothing is applied.',
-  remedy: `Begin it with "${HEADER}".`,
+  message: 'The file is empty: the machine boots, and nothing is applied.',
+  hint: `Begin it with "${HEADER}".`,
 } as const
 
 const SCRIPT = {
   severity: 'warning',
   code: 'SCRIPT',
-  what: 'This is a script: a real machine hands it to bash, etcdsim does not run it.',
-  remedy: `Write what etcd needs as "${HEADER}", or as a Butane document.`,
+  message: 'This is a script: a real machine hands it to bash, etcdsim does not run it.',
+  hint: `Write what etcd needs as "${HEADER}", or as a Butane document.`,
 } as const
 
-function packed(file: string, problem: string): Finding {
-  const what = `The file is packed by gzip, and cannot be unpacked: ${problem}.`
-  const remedy = 'Pack it again by `gzip user-data`, or leave it as text.'
-  return { severity: 'error', mistake: { code: 'CLOUD_CONFIG_PACKED', file, what, remedy } }
+function packed(file: string, problem: string): Issue {
+  const message = `The file is packed by gzip, and cannot be unpacked: ${problem}.`
+  const hint = 'Pack it again by `gzip user-data`, or leave it as text.'
+  return { severity: 'error', code: 'CLOUD_CONFIG_PACKED', file, message, hint }
 }
 
-function lintCloudConfig(source: SourceText, { datasource }: LintOptions): Finding[] {
-  const { parsed, mistakes, isReadable } = readMending(source)
-  const errors = mistakes.map((mistake): Finding => ({ severity: 'error', mistake }))
+function lintCloudConfig(source: SourceText, { datasource }: LintOptions): Issue[] {
+  const { parsed, issues, isReadable } = readMending(source)
   const document = readLibyaml(parsed.text)
-  if (!isReadable || document.kind === 'failed') return inFileOrder(errors)
-  const lint: Lint = { source, parsed, document, findings: errors }
+  if (!isReadable || document.kind === 'failed') return inFileOrder(issues)
+  const lint: Lint = { source, parsed, document, issues: [...issues] }
   lintKeys(lint)
   lintEtcd(lint)
   lintUnits(lint)
   lintFiles(lint)
   lintLines(lint, datasource)
-  return inFileOrder(lint.findings)
+  return inFileOrder(lint.issues)
 }
 
 interface Mended {
   readonly parsed: SourceText
   /** Of the text as it was. */
-  readonly mistakes: readonly Mistake[]
+  readonly issues: readonly Issue[]
   /** False for what is no text at all. */
   readonly isReadable: boolean
 }
@@ -108,33 +113,28 @@ const FAMILIAR =
 function readMending(source: SourceText): Mended {
   const [first] = explainCloudConfig(source)
   if (first?.code.startsWith('TEXT_') === true) {
-    return { parsed: source, mistakes: [first], isReadable: false }
+    return { parsed: source, issues: [first], isReadable: false }
   }
-  const mistakes = first?.code === 'CLOUD_CONFIG_HEADER' ? [first] : []
-  if (mistakes.length > 0 && !FAMILIAR.test(source.text)) {
-    return { parsed: source, mistakes, isReadable: false }
+  const issues = first?.code === 'CLOUD_CONFIG_HEADER' ? [first] : []
+  if (issues.length > 0 && !FAMILIAR.test(source.text)) {
+    return { parsed: source, issues, isReadable: false }
   }
   // A byte order mark would become part of the first key.
   let parsed = sourceText(source.file, source.text.replace(/^\ufeff/, ''))
   for (let round = 0; round < MOST_MENDED; round += 1) {
-    const mistake = explainYaml(parsed)
-    if (mistake === undefined) return { parsed, mistakes, isReadable: true }
-    mistakes.push(inOriginal(source, mistake))
-    const place = { line: mistake.line ?? 1, column: mistake.column ?? 1 }
-    parsed = mendYaml(parsed, place, mistake.code)
+    const issue = explainYaml(parsed)
+    if (issue === undefined) return { parsed, issues, isReadable: true }
+    issues.push(inOriginal(source, issue))
+    const place = { line: issue.line ?? 1, column: issue.column ?? 1 }
+    parsed = mendYaml(parsed, place, issue.code)
   }
-  return { parsed, mistakes, isReadable: false }
+  return { parsed, issues, isReadable: false }
 }
 
 /** The mistake with the lines around it as the writer sees them. */
-function inOriginal(source: SourceText, mistake: Mistake): Mistake {
-  const { line = 1, column = 1, code, what, remedy } = mistake
-  const { excerpt } = findingAt(
-    source,
-    { line, column },
-    { severity: 'error', code, what, remedy },
-  ).mistake
-  return excerpt === undefined ? mistake : { ...mistake, excerpt }
+function inOriginal(source: SourceText, issue: Issue): Issue {
+  const { line = 1, column = 1 } = issue
+  return { ...issue, excerpt: excerptAt(source, { line, column }) }
 }
 
 /** Looks through `write_files` for files that cannot be written. */
@@ -146,8 +146,8 @@ function lintFiles(lint: Lint): void {
     note(lint, path.at, {
       severity: 'error',
       code: 'READ_ONLY_PATH',
-      what: `${quoteShort(text)} lies below /usr, which is read-only: the file cannot be written.`,
-      remedy: 'Write it below /etc or /opt, such as /opt/bin/name.',
+      message: `${quoteShort(text)} lies below /usr, which is read-only: the file cannot be written.`,
+      hint: 'Write it below /etc or /opt, such as /opt/bin/name.',
     })
   }
 }

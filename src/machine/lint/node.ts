@@ -1,9 +1,10 @@
+import type { Issue } from '../../base/errors.ts'
 import type { Mark } from '../../base/go/libyaml-error.ts'
 import type { LibyamlDocument, LibyamlNode } from '../../base/go/libyaml-parser.ts'
 import { effectiveEntries, followAlias } from '../../base/go/yaml-value.ts'
+import type { IssueText } from '../../base/text/source.ts'
 import { type Place, placeAt, type SourceText } from '../../base/text/source.ts'
-import type { Finding, FindingText } from './finding.ts'
-import { findingAt } from './finding.ts'
+import { cloudConfigIssueAt } from './issues.ts'
 
 /** A key of a map with its value; `name` has `_` for `-`. */
 export interface LintEntry {
@@ -21,12 +22,12 @@ export interface Lint {
   /** What was parsed: the source with its YAML mended. */
   readonly parsed: SourceText
   readonly document: LibyamlDocument
-  readonly findings: Finding[]
+  readonly issues: Issue[]
 }
 
 /** Notes a finding at a mark of the parsed text. */
-export function note(lint: Lint, at: Mark, text: FindingText): void {
-  lint.findings.push(findingAt(lint.source, placeOf(lint, at), text))
+export function note(lint: Lint, at: Mark, text: IssueText): void {
+  lint.issues.push(cloudConfigIssueAt(lint.source, placeOf(lint, at), text))
 }
 
 /** A place as an editor shows it. */

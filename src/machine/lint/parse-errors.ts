@@ -1,12 +1,12 @@
-import type { Mistake } from '../../base/errors.ts'
+import type { Issue } from '../../base/errors.ts'
 import { decodeContent } from '../../base/go/decode-content.ts'
 import { isPacked } from '../../base/go/gunzip.ts'
 import type { LibyamlFailure, Mark } from '../../base/go/libyaml-error.ts'
 import { type LibyamlDocument, readLibyaml } from '../../base/go/libyaml-parser.ts'
 import {
+  type IssueText,
+  issueAt,
   lineText,
-  type MistakeText,
-  mistakeAt,
   type Place,
   placeAt,
   quoteShort,
@@ -29,7 +29,7 @@ import { classifyUserData } from '../cloudinit/user-data.ts'
  * CLOUD_CONFIG_COLON, CLOUD_CONFIG_QUOTE, CLOUD_CONFIG_BRACKET, CLOUD_CONFIG_CHARACTER, CLOUD_CONFIG_ALIAS,
  * CLOUD_CONFIG_CONTENT, CLOUD_CONFIG_YAML.
  */
-export function explainCloudConfig(source: SourceText): Mistake[] {
+export function explainCloudConfig(source: SourceText): Issue[] {
   const { text } = source
   if (isPacked(text)) return []
   const kind = classifyUserData(text)
@@ -37,12 +37,12 @@ export function explainCloudConfig(source: SourceText): Mistake[] {
   const unreadable = unreadableText(source, MAX_TEXT_LENGTH)
   if (unreadable !== undefined && unreadable.code !== 'TEXT_EMPTY') return [unreadable]
   if (kind !== 'cloud-config') return [wrongHeader(source)]
-  const mistake = explainYaml(source)
-  return mistake === undefined ? [] : [mistake]
+  const issue = explainYaml(source)
+  return issue === undefined ? [] : [issue]
 }
 
 /** The same for a text whose first line does not matter; undefined when it would be accepted. */
-export function explainYaml(source: SourceText): Mistake | undefined {
+export function explainYaml(source: SourceText): Issue | undefined {
   const document = readLibyaml(source.text)
   if (document.kind === 'failed') return explainFailure(source, document, isKnownKey)
   return wrongContent(source, document)
@@ -50,15 +50,15 @@ export function explainYaml(source: SourceText): Mistake | undefined {
 
 const START: Place = { line: 1, column: 1 }
 
-function wrongHeader(source: SourceText): Mistake {
+function wrongHeader(source: SourceText): Issue {
   const first = lineText(source, 1)
   const byteOrderMark = first.startsWith('\ufeff')
-  return mistakeAt(source, START, {
+  return issueAt(source, START, {
     code: 'CLOUD_CONFIG_HEADER',
-    what: byteOrderMark
+    message: byteOrderMark
       ? 'The file begins with a byte order mark, so its first line is not "#cloud-config".'
       : `The first line is ${quoteShort(first)}; it must be exactly "#cloud-config".`,
-    remedy: byteOrderMark
+    hint: byteOrderMark
       ? 'Save the file as UTF-8 without a byte order mark.'
       : 'Write "#cloud-config" as the first line, with nothing before or behind it.',
   })
@@ -74,13 +74,13 @@ export function explainFailure(
   source: SourceText,
   failure: LibyamlFailure,
   belongs: Belongs,
-): Mistake {
+): Issue {
   const at = failure.at ?? failure.context
   const place = placeOf(source, at)
   if (/^unknown anchor/.test(failure.problem)) return unknownAlias(source, failure.problem)
   const tab = tabBefore(source, place.line)
   if (tab !== undefined && /tab|cannot start any token|could not find/.test(failure.problem)) {
-    return mistakeAt(source, tab, TAB)
+    return issueAt(source, tab, TAB)
   }
   switch (failure.problem) {
     case 'did not find expected key':
@@ -102,10 +102,10 @@ export function explainFailure(
     case "found unexpected ':'":
       return colonInBrackets(source, place)
     default:
-      return mistakeAt(source, place, {
+      return issueAt(source, place, {
         code: 'CLOUD_CONFIG_YAML',
-        what: `This is not valid YAML: ${failure.problem}.`,
-        remedy: 'Correct the line, or the line before it.',
+        message: `This is not valid YAML: ${failure.problem}.`,
+        hint: 'Correct the line, or the line before it.',
       })
   }
 }
@@ -115,10 +115,10 @@ function placeOf(source: SourceText, at: Mark | undefined): Place {
   return at === undefined ? START : placeAt(source, at.index)
 }
 
-const TAB: MistakeText = {
+const TAB: IssueText = {
   code: 'CLOUD_CONFIG_TAB',
-  what: 'A tab stands where the line is indented; YAML allows blanks only.',
-  remedy: 'Replace each tab by two blanks.',
+  message: 'A tab stands where the line is indented; YAML allows blanks only.',
+  hint: 'Replace each tab by two blanks.',
   note: 'this is a tab',
 }
 
@@ -130,7 +130,7 @@ function tabBefore(source: SourceText, line: number): Place | undefined {
   return undefined
 }
 
-function badIndentation(source: SourceText, line: number, belongs: Belongs): Mistake {
+function badIndentation(source: SourceText, line: number, belongs: Belongs): Issue {
   const lost = lostLine(source, line)
   if (lost !== undefined) return lost
   const above = lineAbove(source, line)
@@ -154,34 +154,34 @@ const indentOf = (text: string): number => /^ */.exec(text)?.[0].length ?? 0
  * A key where none may stand. Three causes look alike to the parser: a line above without its colon, a
  * key under a key that has a value already, and a value that holds a colon.
  */
-function misplacedColon(source: SourceText, place: Place, belongs: Belongs): Mistake {
+function misplacedColon(source: SourceText, place: Place, belongs: Belongs): Issue {
   const text = lineText(source, place.line)
   const dash = /^ *-(?=[^\s-])/.exec(text)
   if (dash !== null) {
-    return mistakeAt(source, { line: place.line, column: dash[0].length + 1 }, noBlank('-', 'name'))
+    return issueAt(source, { line: place.line, column: dash[0].length + 1 }, noBlank('-', 'name'))
   }
   const before = text.slice(0, place.column - 1)
   if (/:\s/.test(before)) {
-    return mistakeAt(source, place, {
+    return issueAt(source, place, {
       code: 'CLOUD_CONFIG_COLON',
-      what: 'The value holds a colon and a blank, which begin a new key.',
-      remedy: `Put the value in quotes: ${quotedValue(text)}.`,
+      message: 'The value holds a colon and a blank, which begin a new key.',
+      hint: `Put the value in quotes: ${quotedValue(text)}.`,
     })
   }
   const above = lineAbove(source, place.line)
   const aboveText = lineText(source, above)
   if (/^ *-(?=[^\s-])/.test(aboveText)) {
     const column = indentOf(aboveText) + 2
-    return mistakeAt(source, { line: above, column }, noBlank('-', 'name'))
+    return issueAt(source, { line: above, column }, noBlank('-', 'name'))
   }
   if (!/:(\s|$)/.test(aboveText)) return missingColon(source, above)
   return badIndentation(source, place.line, belongs)
 }
 
-const noBlank = (mark: string, example: string): MistakeText => ({
+const noBlank = (mark: string, example: string): IssueText => ({
   code: 'CLOUD_CONFIG_COLON',
-  what: `A blank is missing behind "${mark}".`,
-  remedy: `Write "${mark} ${example}: ...".`,
+  message: `A blank is missing behind "${mark}".`,
+  hint: `Write "${mark} ${example}: ...".`,
 })
 
 function quotedValue(text: string): string {
@@ -220,18 +220,18 @@ export function lostText(source: SourceText, line: number): LostText | undefined
   return { firstLine, wanted: indentOf(lineText(source, firstLine)), found }
 }
 
-function lostLine(source: SourceText, line: number): Mistake | undefined {
+function lostLine(source: SourceText, line: number): Issue | undefined {
   const lost = lostText(source, line)
   if (lost === undefined) return undefined
   const place = { line, column: lost.found + 1 }
-  return mistakeAt(source, place, {
+  return issueAt(source, place, {
     code: 'CLOUD_CONFIG_INDENTATION',
-    what: `The text that begins in line ${lost.firstLine} ends above this line, which stands further left.`,
-    remedy: `Indent it by ${lost.wanted} blanks, as the first line of the text.`,
+    message: `The text that begins in line ${lost.firstLine} ends above this line, which stands further left.`,
+    hint: `Indent it by ${lost.wanted} blanks, as the first line of the text.`,
   })
 }
 
-function missingColon(source: SourceText, line: number): Mistake {
+function missingColon(source: SourceText, line: number): Issue {
   const lost = lostLine(source, line)
   if (lost !== undefined) return lost
   const text = lineText(source, line)
@@ -240,93 +240,93 @@ function missingColon(source: SourceText, line: number): Mistake {
   const column = text.trimEnd().length + 1
   if (glued !== null) {
     const at = indentOf(text) + (glued[1]?.length ?? 0) + 2
-    return mistakeAt(
+    return issueAt(
       source,
       { line, column: at },
       {
         code: 'CLOUD_CONFIG_COLON',
-        what: `A blank is missing behind the colon of ${quoteShort(word)}.`,
-        remedy: `Write "${glued[1]}: ${glued[2]}".`,
+        message: `A blank is missing behind the colon of ${quoteShort(word)}.`,
+        hint: `Write "${glued[1]}: ${glued[2]}".`,
       },
     )
   }
-  return mistakeAt(
+  return issueAt(
     source,
     { line, column },
     {
       code: 'CLOUD_CONFIG_COLON',
-      what: `A colon is missing behind ${quoteShort(word)}.`,
-      remedy: `Write "${word.split(/\s/)[0]}:", and its value behind a blank or on deeper lines.`,
+      message: `A colon is missing behind ${quoteShort(word)}.`,
+      hint: `Write "${word.split(/\s/)[0]}:", and its value behind a blank or on deeper lines.`,
     },
   )
 }
 
-function openQuote(source: SourceText, failure: LibyamlFailure, place: Place): Mistake {
+function openQuote(source: SourceText, failure: LibyamlFailure, place: Place): Issue {
   const { context } = failure
   const at = context === undefined ? place : placeOf(source, context)
-  return mistakeAt(source, at, {
+  return issueAt(source, at, {
     code: 'CLOUD_CONFIG_QUOTE',
-    what: 'A quote is opened here and never closed.',
-    remedy: 'Close it at the end of the value, for example "10.10.10.1".',
+    message: 'A quote is opened here and never closed.',
+    hint: 'Close it at the end of the value, for example "10.10.10.1".',
   })
 }
 
-function openBracket(source: SourceText, failure: LibyamlFailure, place: Place): Mistake {
+function openBracket(source: SourceText, failure: LibyamlFailure, place: Place): Issue {
   const { context } = failure
   const at = context === undefined ? place : placeOf(source, context)
   const close = failure.problem.endsWith("']'") ? ']' : '}'
-  return mistakeAt(source, at, {
+  return issueAt(source, at, {
     code: 'CLOUD_CONFIG_BRACKET',
-    what: `A bracket is opened here, and before line ${place.line} neither "," nor "${close}" follows its values.`,
-    remedy: `Close it with "${close}" where it ends.`,
+    message: `A bracket is opened here, and before line ${place.line} neither "," nor "${close}" follows its values.`,
+    hint: `Close it with "${close}" where it ends.`,
   })
 }
 
-function colonInBrackets(source: SourceText, { line, column }: Place): Mistake {
+function colonInBrackets(source: SourceText, { line, column }: Place): Issue {
   const text = lineText(source, line)
   const start = text.slice(0, column - 1).search(/[^[\]{},\s][^[\]{},]*$/)
   const word = /^[^[\]{},]*/.exec(text.slice(start))?.[0].trim() ?? ''
-  return mistakeAt(
+  return issueAt(
     source,
     { line, column: start + 1 },
     {
       code: 'CLOUD_CONFIG_COLON',
-      what: `Within brackets the colon of ${quoteShort(word)} is not taken for part of the value.`,
-      remedy: `Put the value in quotes: "${word}".`,
+      message: `Within brackets the colon of ${quoteShort(word)} is not taken for part of the value.`,
+      hint: `Put the value in quotes: "${word}".`,
     },
   )
 }
 
-function needsQuotes(source: SourceText, place: Place): Mistake {
+function needsQuotes(source: SourceText, place: Place): Issue {
   const rest = lineText(source, place.line).slice(place.column - 1)
-  return mistakeAt(source, place, {
+  return issueAt(source, place, {
     code: 'CLOUD_CONFIG_CHARACTER',
-    what: `A value cannot begin with ${quoteShort(rest.charAt(0))}.`,
-    remedy: `Put it in quotes: '${rest.trim().slice(0, 40).replaceAll("'", "''")}'.`,
+    message: `A value cannot begin with ${quoteShort(rest.charAt(0))}.`,
+    hint: `Put it in quotes: '${rest.trim().slice(0, 40).replaceAll("'", "''")}'.`,
   })
 }
 
 /** What a document that is valid YAML can still be rejected for. */
-function wrongContent(source: SourceText, document: LibyamlDocument): Mistake | undefined {
+function wrongContent(source: SourceText, document: LibyamlDocument): Issue | undefined {
   const { value, problem } = fitDocument(document, CLOUD_CONFIG)
   if (problem !== undefined) return unknownAlias(source, problem)
   for (const file of structsOf(value, 'write_files')) {
     const decoded = decodeContent(textOf(file, 'content'), textOf(file, 'encoding'))
     if (decoded.kind === 'decoded') continue
-    return mistakeAt(source, firstPlace(source, /\bencoding\s*:/), {
+    return issueAt(source, firstPlace(source, /\bencoding\s*:/), {
       code: 'CLOUD_CONFIG_CONTENT',
-      what: `The content of ${quoteShort(textOf(file, 'path'))} is rejected: ${decoded.problem}.`,
-      remedy: 'Remove "encoding", or use "base64" with content that is encoded so.',
+      message: `The content of ${quoteShort(textOf(file, 'path'))} is rejected: ${decoded.problem}.`,
+      hint: 'Remove "encoding", or use "base64" with content that is encoded so.',
     })
   }
   return undefined
 }
 
-function unknownAlias(source: SourceText, problem: string): Mistake {
-  return mistakeAt(source, firstPlace(source, /\*[\w-]/), {
+function unknownAlias(source: SourceText, problem: string): Issue {
+  return issueAt(source, firstPlace(source, /\*[\w-]/), {
     code: 'CLOUD_CONFIG_ALIAS',
-    what: `${problem.charAt(0).toUpperCase()}${problem.slice(1)}.`,
-    remedy: 'Put a text that begins with an asterisk in quotes, for example "*.service".',
+    message: `${problem.charAt(0).toUpperCase()}${problem.slice(1)}.`,
+    hint: 'Put a text that begins with an asterisk in quotes, for example "*.service".',
   })
 }
 

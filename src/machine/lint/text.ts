@@ -1,6 +1,7 @@
+import type { Issue } from '../../base/errors.ts'
 import { lineText, quoteShort } from '../../base/text/source.ts'
 import type { Datasource } from '../cloudinit/datasource.ts'
-import { type Finding, findingAt } from './finding.ts'
+import { cloudConfigIssueAt } from './issues.ts'
 import type { Lint } from './node.ts'
 
 /** What editors and word processors put in the place of plain characters. */
@@ -21,25 +22,25 @@ export function lintLines(lint: Lint, datasource: Datasource | undefined): void 
   for (let line = 2; line <= lint.source.lineStarts.length; line += 1) {
     const text = lineText(lint.source, line).replace(/(^|\s)#.*$/, '')
     const odd = TYPOGRAPHIC.exec(text)
-    if (odd !== null) lint.findings.push(oddCharacter(lint, line, odd))
-    lint.findings.push(...variablesOf(lint, line, text, datasource))
+    if (odd !== null) lint.issues.push(oddCharacter(lint, line, odd))
+    lint.issues.push(...variablesOf(lint, line, text, datasource))
     if (!hasSecondDocument && /^---(\s|$)/.test(text) && hasContentBefore(lint, line)) {
       hasSecondDocument = true
-      lint.findings.push(secondDocument(lint, line))
+      lint.issues.push(secondDocument(lint, line))
     }
   }
 }
 
-function oddCharacter(lint: Lint, line: number, { index, 0: character }: RegExpExecArray): Finding {
-  const [what, remedy] = (TYPOGRAPHY.get(character) ?? '').split('; ')
-  return findingAt(
+function oddCharacter(lint: Lint, line: number, { index, 0: character }: RegExpExecArray): Issue {
+  const [message, hint] = (TYPOGRAPHY.get(character) ?? '').split('; ')
+  return cloudConfigIssueAt(
     lint.source,
     { line, column: index + 1 },
     {
       severity: 'warning',
       code: 'TYPOGRAPHY',
-      what: `Here stands ${what}: it becomes part of the key or value.`,
-      remedy: `${(remedy ?? '').replace(/^type/, 'Type')}.`,
+      message: `Here stands ${message}: it becomes part of the key or value.`,
+      hint: `${(hint ?? '').replace(/^type/, 'Type')}.`,
     },
   )
 }
@@ -51,28 +52,28 @@ function* variablesOf(
   line: number,
   text: string,
   datasource: Datasource | undefined,
-): Generator<Finding> {
+): Generator<Issue> {
   for (const match of text.matchAll(VARIABLE)) {
     const place = { line, column: match.index + 1 }
     const before = text.slice(0, match.index)
     if (before.endsWith('\\')) continue
     if (/\$(private|public)_ipv[46]$/.test(before)) {
-      yield findingAt(lint.source, place, {
+      yield cloudConfigIssueAt(lint.source, place, {
         severity: 'warning',
         code: 'ADJACENT_VARIABLES',
-        what: `Of two variables in a row only the first is replaced: ${quoteShort(match[0])} stays as it is.`,
-        remedy: 'Put another character between them.',
+        message: `Of two variables in a row only the first is replaced: ${quoteShort(match[0])} stays as it is.`,
+        hint: 'Put another character between them.',
       })
     }
     if (datasource === undefined) continue
     const isSupplied =
       match[1] === 'private' ? datasource.suppliesPrivate : datasource.suppliesPublic
     if (isSupplied) continue
-    yield findingAt(lint.source, place, {
+    yield cloudConfigIssueAt(lint.source, place, {
       severity: 'warning',
       code: 'EMPTY_ADDRESS',
-      what: `The datasource "${datasource.type}" supplies no address: ${match[0]} becomes empty.`,
-      remedy: 'Write the address itself, or set COREOS_PRIVATE_IPV4 in /etc/environment first.',
+      message: `The datasource "${datasource.type}" supplies no address: ${match[0]} becomes empty.`,
+      hint: 'Write the address itself, or set COREOS_PRIVATE_IPV4 in /etc/environment first.',
     })
   }
 }
@@ -84,15 +85,15 @@ function hasContentBefore(lint: Lint, line: number): boolean {
   return false
 }
 
-function secondDocument(lint: Lint, line: number): Finding {
-  return findingAt(
+function secondDocument(lint: Lint, line: number): Issue {
+  return cloudConfigIssueAt(
     lint.source,
     { line, column: 1 },
     {
       severity: 'warning',
       code: 'SECOND_DOCUMENT',
-      what: 'A second document begins here; it is silently left out.',
-      remedy: 'Remove the line "---".',
+      message: 'A second document begins here; it is silently left out.',
+      hint: 'Remove the line "---".',
     },
   )
 }

@@ -1,5 +1,5 @@
+import type { IssueText } from '../../base/text/source.ts'
 import type { ButanePath } from '../ignition/butane-report.ts'
-import type { FindingText } from './finding.ts'
 
 /** Something that is applied as it stands, and yet not what was meant. */
 export interface UnitTrouble {
@@ -7,7 +7,7 @@ export interface UnitTrouble {
   readonly path: ButanePath
   /** Line inside that value, from 1; undefined for the value itself. */
   readonly line: number | undefined
-  readonly text: FindingText
+  readonly text: IssueText
 }
 
 /** The text of a unit or of a drop-in, and where it stands in the document. */
@@ -17,9 +17,9 @@ export interface UnitTextAt {
 }
 
 /** Words about something that is applied as it stands. */
-export const warning = (code: string, what: string, remedy: string): FindingText => ({
+export const warning = (code: string, message: string, hint: string): IssueText => ({
   severity: 'warning',
   code,
-  what,
-  remedy,
+  message,
+  hint,
 })

@@ -3,7 +3,7 @@ import { resolveScalar } from '../../base/go/yaml-scalar.ts'
 import { lineText, quoteShort } from '../../base/text/source.ts'
 import { textTroubles } from './butane-units.ts'
 import { lintBothEtcds, lintOverridden, lintUnset, otherEtcd } from './etcd-etcd2-conflict.ts'
-import { findingAt } from './finding.ts'
+import { cloudConfigIssueAt } from './issues.ts'
 import { entriesOf, itemsOf, type Lint, note, placeOf, textAt, valueAt } from './node.ts'
 
 const SUFFIX =
@@ -50,16 +50,16 @@ export function lintUnits(lint: Lint): void {
       note(lint, entry.key, {
         severity: 'warning',
         code: 'NEVER_STARTED',
-        what: `"${entry.written}" is configured here, but ${unit} is only enabled: that does nothing at this boot, and starts it before its settings are there at the next.`,
-        remedy: 'Write "command: start" in place of "enable: true".',
+        message: `"${entry.written}" is configured here, but ${unit} is only enabled: that does nothing at this boot, and starts it before its settings are there at the next.`,
+        hint: 'Write "command: start" in place of "enable: true".',
       })
       continue
     }
     const never = {
       severity: 'warning',
       code: 'NEVER_STARTED',
-      what: `"${entry.written}" is configured here, but ${isMasked ? `${unit} is masked` : `nothing starts ${unit}`}.`,
-      remedy: isMasked
+      message: `"${entry.written}" is configured here, but ${isMasked ? `${unit} is masked` : `nothing starts ${unit}`}.`,
+      hint: isMasked
         ? 'Write `command: start` in place of `mask: true`.'
         : `Add \`- name: ${unit}\` with \`command: start\` under units.`,
     } as const
@@ -82,23 +82,23 @@ function lintUnit(lint: Lint, unit: LibyamlNode, name: string): void {
     note(lint, at, {
       severity: 'warning',
       code: 'UNIT_WITHOUT_NAME',
-      what: 'The unit has no name: it is skipped.',
-      remedy: 'Begin it with a name, such as "- name: etcd.service".',
+      message: 'The unit has no name: it is skipped.',
+      hint: 'Begin it with a name, such as "- name: etcd.service".',
     })
   } else if (!SUFFIX.test(name)) {
     note(lint, at, {
       severity: 'warning',
       code: 'UNIT_SUFFIX',
-      what: `The unit name ${quoteShort(name)} does not end as systemd wants it: no such unit is found.`,
-      remedy: `Write "${name}.service" if that is meant.`,
+      message: `The unit name ${quoteShort(name)} does not end as systemd wants it: no such unit is found.`,
+      hint: `Write "${name}.service" if that is meant.`,
     })
   }
   if (isTrue(lint, valueAt(lint, unit, 'mask')) && valueAt(lint, unit, 'command') !== undefined) {
     note(lint, valueAt(lint, unit, 'command')?.at ?? at, {
       severity: 'warning',
       code: 'MASKED_AND_STARTED',
-      what: 'The unit is masked, so that its command fails.',
-      remedy: 'Remove either "mask" or "command".',
+      message: 'The unit is masked, so that its command fails.',
+      hint: 'Remove either "mask" or "command".',
     })
   }
   // Of other kinds of units the sections are not known here.
@@ -117,7 +117,7 @@ function lintContent(lint: Lint, node: LibyamlNode | undefined): void {
   const start = placeOf(lint, node.at).line
   for (const { line = 1, text: said } of textTroubles(text, [])) {
     const column = lineText(lint.source, start + line).search(/\S|$/) + 1
-    lint.findings.push(findingAt(lint.source, { line: start + line, column }, said))
+    lint.issues.push(cloudConfigIssueAt(lint.source, { line: start + line, column }, said))
   }
 }
 
@@ -128,15 +128,15 @@ function lintDropIn(lint: Lint, dropIn: LibyamlNode): void {
     note(lint, dropIn.at, {
       severity: 'warning',
       code: 'DROP_IN_SKIPPED',
-      what: `The drop-in has no ${name === '' ? 'name' : 'content'}: it is silently skipped.`,
-      remedy: 'Give both, such as "- name: 10-limits.conf" and "content: |".',
+      message: `The drop-in has no ${name === '' ? 'name' : 'content'}: it is silently skipped.`,
+      hint: 'Give both, such as "- name: 10-limits.conf" and "content: |".',
     })
   } else if (!name.endsWith('.conf')) {
     note(lint, valueAt(lint, dropIn, 'name')?.at ?? dropIn.at, {
       severity: 'warning',
       code: 'DROP_IN_SUFFIX',
-      what: `The drop-in ${quoteShort(name)} does not end in ".conf": systemd ignores it.`,
-      remedy: `Write "${name}.conf".`,
+      message: `The drop-in ${quoteShort(name)} does not end in ".conf": systemd ignores it.`,
+      hint: `Write "${name}.conf".`,
     })
   }
 }

@@ -1,6 +1,6 @@
 import seedrandom from 'seedrandom'
 import { assert } from '../../base/assert.ts'
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import { fold32, hashText, mix32 } from '../../base/hash.ts'
 import { doubled } from './grow-array.ts'
 
@@ -191,10 +191,10 @@ export class Chance {
     this.next32(stream)
     if (Number.isInteger(value) && value >= low && value <= high) return value
     const name = this.streams.names[stream] ?? ''
-    return refuse({
+    return throwIssue({
       code: 'CHANCE_PIN_OUT_OF_RANGE',
-      what: `The stream "${name}" is pinned to ${value}, but here it draws from ${low} to ${high}.`,
-      remedy: `Pin "${name}" to a whole number from ${low} to ${high}, for example ${low}.`,
+      message: `The stream "${name}" is pinned to ${value}, but here it draws from ${low} to ${high}.`,
+      hint: `Pin "${name}" to a whole number from ${low} to ${high}, for example ${low}.`,
     })
   }
 
@@ -220,10 +220,10 @@ export class Chance {
 
 function streamsOf(seed: string): Streams {
   if (seed === '') {
-    refuse({
+    throwIssue({
       code: 'CHANCE_MISSING_SEED',
-      what: 'The seed is empty.',
-      remedy: 'Give any other text, for example seed: "1".',
+      message: 'The seed is empty.',
+      hint: 'Give any other text, for example seed: "1".',
     })
   }
   const source = seedrandom(seed)

@@ -1,4 +1,4 @@
-import { SimError } from '../../base/errors.ts'
+import { type Issue, SimError } from '../../base/errors.ts'
 import { nearestName } from '../../base/text/suggest.ts'
 import type { BugSwitch } from '../runtime/bug-hooks.ts'
 import { ACK_BEFORE_FSYNC } from './ack-before-fsync.ts'
@@ -75,12 +75,13 @@ export function findBugs(names: readonly string[]): readonly BugSwitch[] {
   return names.flatMap((name) => BUGS.filter((bug) => bug.name === name))
 }
 
-function refusal(name: string): { code: string; what: string; remedy: string } {
+function refusal(name: string): Issue {
   const close = nearestName(name, BUG_NAMES)
   const guess = close === undefined ? '' : `Did you mean "${close}"? `
   return {
+    severity: 'error',
     code: 'BUG_UNKNOWN',
-    what: `No bug is called "${name}".`,
-    remedy: `${guess}Use one of ${BUG_NAMES.join(', ')}.`,
+    message: `No bug is called "${name}".`,
+    hint: `${guess}Use one of ${BUG_NAMES.join(', ')}.`,
   }
 }

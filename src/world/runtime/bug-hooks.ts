@@ -1,4 +1,4 @@
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import { type DiscoveryRules, REAL_DISCOVERY_RULES } from '../../etcd/discovery/bug-hooks.ts'
 import { type GoRaftRules, REAL_GORAFT_RULES } from '../../etcd/goraft/bug-hooks.ts'
 import { type RaftRules, raftRules34 } from '../../etcd/raft/rules.ts'
@@ -68,9 +68,9 @@ export function bugNamed(name: string, known: readonly BugSwitch[] = []): BugSwi
   const found = known.find((bug) => bug.name === name)
   if (found !== undefined) return found
   const names = known.map((bug) => bug.name).join(', ')
-  return refuse({
+  return throwIssue({
     code: 'WORLD_UNKNOWN_BUG',
-    what: `No bug switch is called "${name}".`,
-    remedy: names === '' ? 'Hand the catalogue of switches to the world.' : `Use one of ${names}.`,
+    message: `No bug switch is called "${name}".`,
+    hint: names === '' ? 'Hand the catalogue of switches to the world.' : `Use one of ${names}.`,
   })
 }

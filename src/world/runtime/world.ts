@@ -1,5 +1,5 @@
 import { assert } from '../../base/assert.ts'
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import { NEVER, type SimTime } from '../../base/time.ts'
 import type { MemberView } from '../../sim/host/member-view.ts'
 import { rankOf, STEP, STOP } from '../../sim/kernel/event-priority.ts'
@@ -298,9 +298,9 @@ export class World {
 function checkSize({ machines }: Blueprint): void {
   const most = MAX_HOSTS - FIRST_MACHINE
   if (machines.length <= most) return
-  refuse({
+  throwIssue({
     code: 'WORLD_TOO_MANY_MACHINES',
-    what: `${machines.length} machines are more than one network has numbers for.`,
-    remedy: `Declare at most ${most}.`,
+    message: `${machines.length} machines are more than one network has numbers for.`,
+    hint: `Declare at most ${most}.`,
   })
 }

@@ -1,4 +1,4 @@
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import { nearestName } from '../../base/text/suggest.ts'
 import type { TraceEvent } from './event.ts'
 
@@ -185,9 +185,9 @@ export function eventKindsOf(word: string): readonly string[] {
   if (kinds.length > 0) return kinds
   const close = nearestName(word, EVENT_KINDS)
   const guess = close === undefined ? '' : `Did you mean "${close}"? `
-  return refuse({
+  return throwIssue({
     code: 'EVENT_UNKNOWN_KIND',
-    what: `No event is of the kind "${word}".`,
-    remedy: `${guess}Write a kind such as discovery.registered, or a beginning such as 'raft.*'.`,
+    message: `No event is of the kind "${word}".`,
+    hint: `${guess}Write a kind such as discovery.registered, or a beginning such as 'raft.*'.`,
   })
 }

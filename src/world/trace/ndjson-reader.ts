@@ -1,4 +1,4 @@
-import { type Mistake, SimError } from '../../base/errors.ts'
+import { type Issue, SimError } from '../../base/errors.ts'
 import { nearestName } from '../../base/text/suggest.ts'
 import { NEVER } from '../../base/time.ts'
 import type { Recorded, TraceEvent } from './event.ts'
@@ -7,14 +7,14 @@ import type { JsonValue, TraceFile, TraceFooter, TraceHeader } from './ndjson.ts
 import { TRACE_SCHEMA } from './ndjson.ts'
 
 /** Mistakes reported at most; a file this damaged needs no longer list. */
-const MAX_MISTAKES = 100
+const MAX_ISSUES = 100
 
 type Fields = ReadonlyMap<string, unknown>
 
 /** A file being read: what was good so far, and what was not. */
 interface Reading {
   readonly file: string
-  readonly mistakes: Mistake[]
+  readonly issues: Issue[]
   readonly events: Recorded[]
   lastT: number
 }
@@ -30,21 +30,21 @@ interface Reading {
  */
 export function readTrace(text: string, file: string): TraceFile {
   const rows = text.replace(/[\r\n]+$/, '').split(/\r?\n/)
-  const reading: Reading = { file, mistakes: [], events: [], lastT: 0 }
+  const reading: Reading = { file, issues: [], events: [], lastT: 0 }
   const first = parseRow(reading, rows[0] ?? '', 1)
   const header = first === undefined ? undefined : readHeader(reading, first)
   let footer: TraceFooter | undefined
   for (const [position, row] of rows.entries()) {
-    if (position === 0 || reading.mistakes.length >= MAX_MISTAKES) continue
+    if (position === 0 || reading.issues.length >= MAX_ISSUES) continue
     const fields = parseRow(reading, row, position + 1)
     if (fields === undefined) continue
     if (fields.get('kind') === 'end' && position === rows.length - 1) {
       footer = readFooter(reading, fields, position + 1)
     } else readEvent(reading, fields, position + 1)
   }
-  if (footer === undefined && reading.mistakes.length === 0) reportNoEnd(reading, rows.length)
-  if (header === undefined || footer === undefined || reading.mistakes.length > 0) {
-    throw new SimError(reading.mistakes)
+  if (footer === undefined && reading.issues.length === 0) reportNoEnd(reading, rows.length)
+  if (header === undefined || footer === undefined || reading.issues.length > 0) {
+    throw new SimError(reading.issues)
   }
   return { header, events: reading.events, footer }
 }
@@ -60,8 +60,8 @@ function parseRow(reading: Reading, row: string, line: number): Fields | undefin
   }
   report(reading, line, {
     code: 'TRACE_NOT_JSON',
-    what: `This line is not a JSON object: ${quote(row)}.`,
-    remedy: 'Give the file as "etcdsim trace FILE --format ndjson" wrote it, one object per line.',
+    message: `This line is not a JSON object: ${quote(row)}.`,
+    hint: 'Give the file as "etcdsim trace FILE --format ndjson" wrote it, one object per line.',
   })
   return undefined
 }
@@ -72,16 +72,17 @@ function readHeader(reading: Reading, fields: Fields): TraceHeader | undefined {
   if (kind !== 'etcdsim-trace' || typeof schema !== 'number' || !isNamed) {
     report(reading, 1, {
       code: 'TRACE_NO_HEADER',
-      what: 'The first line is not the header of a trace (kind, schema, version, seed, scenario).',
-      remedy: 'Give a whole file: its first line begins with {"kind":"etcdsim-trace","schema":1.',
+      message:
+        'The first line is not the header of a trace (kind, schema, version, seed, scenario).',
+      hint: 'Give a whole file: its first line begins with {"kind":"etcdsim-trace","schema":1.',
     })
     return undefined
   }
   if (schema !== TRACE_SCHEMA) {
     report(reading, 1, {
       code: 'TRACE_OTHER_SCHEMA',
-      what: `The file has schema version ${schema}; this etcdsim reads version ${TRACE_SCHEMA}.`,
-      remedy: `Write the trace again with this etcdsim, or read it with etcdsim ${version}.`,
+      message: `The file has schema version ${schema}; this etcdsim reads version ${TRACE_SCHEMA}.`,
+      hint: `Write the trace again with this etcdsim, or read it with etcdsim ${version}.`,
     })
   }
   return { kind, schema, version, seed, scenario }
@@ -92,16 +93,16 @@ function readFooter(reading: Reading, fields: Fields, line: number): TraceFooter
   if (typeof fingerprint !== 'string' || !isVerdicts(verdicts) || !isEnd(end)) {
     report(reading, line, {
       code: 'TRACE_BAD_END',
-      what: 'The last line lacks fingerprint, verdicts or end, or they have another type.',
-      remedy: 'Write the trace again: the last line must stand as etcdsim wrote it.',
+      message: 'The last line lacks fingerprint, verdicts or end, or they have another type.',
+      hint: 'Write the trace again: the last line must stand as etcdsim wrote it.',
     })
     return undefined
   }
-  if (events !== reading.events.length && reading.mistakes.length === 0) {
+  if (events !== reading.events.length && reading.issues.length === 0) {
     report(reading, line, {
       code: 'TRACE_LOST_EVENTS',
-      what: `The last line counts ${quote(events)} events, the file has ${reading.events.length}.`,
-      remedy: 'Write the trace again: lines are missing before the last one.',
+      message: `The last line counts ${quote(events)} events, the file has ${reading.events.length}.`,
+      hint: 'Write the trace again: lines are missing before the last one.',
     })
   }
   const told = typeof history === 'string' ? { history } : {}
@@ -110,12 +111,12 @@ function readFooter(reading: Reading, fields: Fields, line: number): TraceFooter
 
 function readEvent(reading: Reading, fields: Fields, line: number): void {
   const { seq, t, machine, kind, cause, ...payload } = Object.fromEntries(fields)
-  const before = reading.mistakes.length
+  const before = reading.issues.length
   const types = typeof kind === 'string' ? fieldsOf(kind) : undefined
   if (types === undefined) reportKind(reading, line, kind)
   else checkPayload(reading, line, types, payload)
   const place = readPlace(reading, line, { seq, t, machine, cause })
-  if (place === undefined || reading.mistakes.length > before) {
+  if (place === undefined || reading.issues.length > before) {
     // Numbering goes on, so that one damaged line gives one mistake.
     reading.events.push(PLACEHOLDER)
     return
@@ -154,8 +155,8 @@ function readPlace(
   if (!isCaused) wrong.push(`"cause" is ${quote(cause)}, expected a number below ${next}`)
   report(reading, line, {
     code: 'TRACE_BAD_PLACE',
-    what: `The event's place is wrong: ${wrong.join('; ')}.`,
-    remedy: 'Write the trace again: no line may be missing, added or moved.',
+    message: `The event's place is wrong: ${wrong.join('; ')}.`,
+    hint: 'Write the trace again: no line may be missing, added or moved.',
   })
   return undefined
 }
@@ -176,8 +177,8 @@ function checkPayload(
   if (wrong.length === 0) return
   report(reading, line, {
     code: 'TRACE_BAD_FIELD',
-    what: `The event's fields are wrong: ${wrong.join('; ')}.`,
-    remedy: 'Write the trace again with this version of etcdsim.',
+    message: `The event's fields are wrong: ${wrong.join('; ')}.`,
+    hint: 'Write the trace again with this version of etcdsim.',
   })
 }
 
@@ -250,8 +251,8 @@ function reportKind(reading: Reading, line: number, kind: unknown): void {
   const near = typeof kind === 'string' ? nearestName(kind, EVENT_KINDS) : undefined
   report(reading, line, {
     code: 'TRACE_UNKNOWN_KIND',
-    what: `No event has the kind ${quote(kind)}.`,
-    remedy:
+    message: `No event has the kind ${quote(kind)}.`,
+    hint:
       near === undefined
         ? 'Write the trace again with this version of etcdsim.'
         : `Write the trace again with this version of etcdsim; the nearest kind is "${near}".`,
@@ -261,13 +262,17 @@ function reportKind(reading: Reading, line: number, kind: unknown): void {
 function reportNoEnd(reading: Reading, line: number): void {
   report(reading, line, {
     code: 'TRACE_NO_END',
-    what: 'The file ends without its last line ({"kind":"end",...}): it was cut short.',
-    remedy: 'Write the trace again and let the program finish.',
+    message: 'The file ends without its last line ({"kind":"end",...}): it was cut short.',
+    hint: 'Write the trace again and let the program finish.',
   })
 }
 
-function report(reading: Reading, line: number, mistake: Omit<Mistake, 'file' | 'line'>): void {
-  reading.mistakes.push({ ...mistake, file: reading.file, line })
+function report(
+  reading: Reading,
+  line: number,
+  issue: Omit<Issue, 'severity' | 'file' | 'line'>,
+): void {
+  reading.issues.push({ severity: 'error', ...issue, file: reading.file, line })
 }
 
 function quote(value: unknown): string {

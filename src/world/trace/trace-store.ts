@@ -1,5 +1,5 @@
 import { assert } from '../../base/assert.ts'
-import { refuse } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import { emitAll, type Repetition } from '../../sim/kernel/sink.ts'
 import type { Stamped, WorldSink } from '../runtime/trace-record.ts'
 import type { Recorded, TraceEvent } from './event.ts'
@@ -196,10 +196,10 @@ export class Chronicle implements WorldSink, ChronicleView {
   private checkKept(seq: number): void {
     const { first } = this
     if (seq >= first) return
-    refuse({
+    throwIssue({
       code: 'CHRONICLE_NOT_KEPT',
-      what: `Event ${seq} is needed here, but the run has kept only those from number ${first} on.`,
-      remedy: 'Run it without `keep`, or with a greater one.',
+      message: `Event ${seq} is needed here, but the run has kept only those from number ${first} on.`,
+      hint: 'Run it without `keep`, or with a greater one.',
     })
   }
 

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   excerptAt,
-  mistakeAt,
+  issueAt,
   placeAt,
   quoteShort,
   sourceText,
@@ -38,17 +38,18 @@ test('a long line is cut around the column', () => {
 test('a mistake carries file, place and excerpt', () => {
   const source = sourceText('a.yaml', 'k: v')
 
-  expect(
-    mistakeAt(source, { line: 1, column: 4 }, { code: 'X', what: 'W.', remedy: 'R.' }),
-  ).toEqual({
-    code: 'X',
-    file: 'a.yaml',
-    line: 1,
-    column: 4,
-    what: 'W.',
-    remedy: 'R.',
-    excerpt: '   1 | k: v\n     |    ^',
-  })
+  expect(issueAt(source, { line: 1, column: 4 }, { code: 'X', message: 'W.', hint: 'R.' })).toEqual(
+    {
+      severity: 'error',
+      code: 'X',
+      file: 'a.yaml',
+      line: 1,
+      column: 4,
+      message: 'W.',
+      hint: 'R.',
+      excerpt: '   1 | k: v\n     |    ^',
+    },
+  )
 })
 
 test('a place leads back to its offset', () => {

@@ -1,17 +1,17 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { formatMistake } from '../../../src/base/errors.ts'
+import { formatIssue } from '../../../src/base/errors.ts'
 import { sourceText } from '../../../src/base/text/source.ts'
 import { MAX_TEXT_LENGTH } from '../../../src/base/text/text-length.ts'
 import { entryOf, parseYaml, plainValue, spanAt } from '../../../src/base/text/yaml.ts'
 
 const parse = (text: string) => parseYaml(sourceText('f.yaml', text))
-const messages = (text: string) => parse(text).mistakes.map(formatMistake)
+const messages = (text: string) => parse(text).issues.map(formatIssue)
 
 test('a document becomes a tree that knows the place of every key and value', () => {
-  const { document, mistakes } = parse('a: 1\nb:\n  - "2"\n  - { c: 4s }\nd:\n')
+  const { document, issues } = parse('a: 1\nb:\n  - "2"\n  - { c: 4s }\nd:\n')
 
-  expect(mistakes).toEqual([])
+  expect(issues).toEqual([])
   expect(plainValue(document)).toEqual({ a: 1, b: ['2', { c: '4s' }], d: null })
   expect(entryOf(document, 'b')?.keyAt).toEqual({ from: 5, to: 6, line: 2, column: 1 })
   expect(spanAt(document, ['b', 1, 'c'])).toMatchObject({ line: 4, column: 10 })
@@ -91,7 +91,7 @@ describe('mistakes name the place and the remedy', () => {
 
   test('all of them at once, in the order of the file', () => {
     expect(
-      parse('a: 1\na: 2\nb: *x\nc: 1\nc: 2\n').mistakes.map(({ code, line }) => [code, line]),
+      parse('a: 1\na: 2\nb: *x\nc: 1\nc: 2\n').issues.map(({ code, line }) => [code, line]),
     ).toEqual([
       ['YAML_DUPLICATE_KEY', 2],
       ['YAML_ALIAS', 3],
@@ -102,9 +102,9 @@ describe('mistakes name the place and the remedy', () => {
 
 describe('hostile text ends in a message', () => {
   test('too large', () => {
-    const { mistakes } = parse('a: 1\n'.repeat(MAX_TEXT_LENGTH))
+    const { issues } = parse('a: 1\n'.repeat(MAX_TEXT_LENGTH))
 
-    expect(mistakes.map((mistake) => mistake.code)).toEqual(['TEXT_TOO_LARGE'])
+    expect(issues.map((issue) => issue.code)).toEqual(['TEXT_TOO_LARGE'])
   })
 
   test.each([
@@ -112,7 +112,7 @@ describe('hostile text ends in a message', () => {
     ['dashes', '- '.repeat(200_000)],
     ['indentation', Array.from({ length: 300 }, (_, depth) => `${' '.repeat(depth)}a:`).join('\n')],
   ])('nested too deeply: %s', (_, text) => {
-    expect(parse(text).mistakes.map((mistake) => mistake.code)).toEqual(['YAML_TOO_DEEP'])
+    expect(parse(text).issues.map((issue) => issue.code)).toEqual(['YAML_TOO_DEEP'])
   })
 
   test('aliases that multiply', () => {
@@ -125,7 +125,7 @@ describe('hostile text ends in a message', () => {
       )
       .join('\n')}`
 
-    expect(parse(text).mistakes.map(formatMistake)).toMatchInlineSnapshot(`
+    expect(parse(text).issues.map(formatIssue)).toMatchInlineSnapshot(`
       [
         "f.yaml:1:10: The document has more than 400000 values, each alias counted as what it stands for. Write the values out, without aliases that multiply, or split the file. [YAML_TOO_MANY]",
       ]
@@ -133,13 +133,11 @@ describe('hostile text ends in a message', () => {
   })
 
   test.each(['a: &x [*x]', 'a: &x { b: [1, { c: *x }] }'])('a value within itself: %s', (text) => {
-    expect(parse(text).mistakes.map((mistake) => mistake.code)).toEqual(['YAML_ALIAS'])
+    expect(parse(text).issues.map((issue) => issue.code)).toEqual(['YAML_ALIAS'])
   })
 
   test('a tag that means nothing', () => {
-    expect(
-      parse('a: !!python/object:os.system b').mistakes.map(formatMistake),
-    ).toMatchInlineSnapshot(`
+    expect(parse('a: !!python/object:os.system b').issues.map(formatIssue)).toMatchInlineSnapshot(`
       [
         "f.yaml:1:4: The tag "!!python/object:os.system" has no meaning. Remove it, or put the text in quotes if no tag is meant, for example "!important". [YAML_TAG]",
       ]
@@ -179,11 +177,10 @@ describe('hostile text ends in a message', () => {
           fc.array(pieces).map((parts) => parts.join('')),
         ),
         (text) => {
-          const { document, mistakes } = parse(text)
+          const { document, issues } = parse(text)
 
           plainValue(document)
-          for (const mistake of mistakes)
-            expect(formatMistake(mistake)).not.toMatch(/undefined|NaN/)
+          for (const issue of issues) expect(formatIssue(issue)).not.toMatch(/undefined|NaN/)
         },
       ),
       { numRuns: 1000 },

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import type { Issue } from '../../../src/base/errors.ts'
 import { explainFailure } from '../../../src/frontends/cli/error-handler.ts'
 import { SimError } from '../../../src/index.ts'
 
@@ -37,16 +38,17 @@ test('what is thrown and no error at all is a defect, too', () => {
 })
 
 test('a mistake ends with 2 and no stack', () => {
-  const mistake = {
+  const issue: Issue = {
+    severity: 'error',
     code: 'A_B',
     file: 'a.yaml',
     line: 1,
     column: 2,
-    what: 'Wrong.',
-    remedy: 'Mend.',
+    message: 'Wrong.',
+    hint: 'Mend.',
   }
 
-  expect(explained(new SimError([mistake]))).toEqual({
+  expect(explained(new SimError([issue]))).toEqual({
     code: 2,
     err: 'a.yaml:1:2: Wrong. Mend. [A_B]\n',
   })

@@ -154,7 +154,7 @@ describe('reports', () => {
     `)
     expect(JSON.parse(readFileSync(json, 'utf8'))).toMatchObject({
       passed: 1,
-      broken: [{ mistakes: [{ line: 5 }, { line: 6 }] }],
+      broken: [{ issues: [{ line: 5 }, { line: 6 }] }],
     })
   })
 

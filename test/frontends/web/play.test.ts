@@ -17,7 +17,7 @@ const library = {
 
 function played(ask: Partial<Ask>): Reel {
   const result = play({ story: STORY, faults: [], edits: {}, ...ask }, library)
-  if (result.kind !== 'reel') throw new Error(JSON.stringify(result.mistakes))
+  if (result.kind !== 'reel') throw new Error(JSON.stringify(result.issues))
   return result.reel
 }
 
@@ -65,8 +65,8 @@ test('what is typed is done in the story, and the answer stands in the journal',
   expect(film.stops).toHaveLength(played({}).film.stops.length)
   expect(fingerprint).not.toBe(played({}).fingerprint)
   expect(play({ story: STORY, faults: [typed('m2 rm -rf /')], edits: {} }, library)).toMatchObject({
-    kind: 'mistakes',
-    mistakes: [{ file: 'command' }],
+    kind: 'invalid',
+    issues: [{ file: 'command' }],
   })
 })
 
@@ -96,12 +96,12 @@ test('a machine hears from its leader until it is cut off, and from no other fol
 test('a mistake in the story is told at its line, and keeps it from being played', () => {
   const story = text.replace('machine: m2, path', 'machine: m9, path')
   const line = 1 + text.split('\n').findIndex((row) => row.includes('machine: m2, path'))
-  const flaw = { line, what: 'No machine is called "m9".', isError: true }
+  const issue = { line, message: 'No machine is called "m9".', severity: 'error' }
 
-  expect(look('story', story, library)).toMatchObject([flaw])
+  expect(look('story', story, library)).toMatchObject([issue])
   expect(play({ story: STORY, faults: [], edits: { story } }, library)).toMatchObject({
-    kind: 'mistakes',
-    mistakes: [flaw],
+    kind: 'invalid',
+    issues: [issue],
   })
 })
 

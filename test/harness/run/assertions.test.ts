@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { documentFindings } from '../../../src/harness/scenario/user-data-issues.ts'
+import { documentIssues } from '../../../src/harness/scenario/user-data-issues.ts'
 import { runScenario, type ScenarioInput, SimError, scenario } from '../../../src/index.ts'
 import { threeMachines } from './small-scenario.ts'
 
@@ -38,7 +38,7 @@ function codesOf(expect: Expect): readonly string[] {
     alone({ expect })
     return []
   } catch (thrown) {
-    if (thrown instanceof SimError) return thrown.mistakes.map(({ code }) => code)
+    if (thrown instanceof SimError) return thrown.issues.map(({ code }) => code)
     throw thrown
   }
 }
@@ -80,7 +80,7 @@ describe('what never happens', () => {
     const never = { journal: { matches: 'became.*leader' } }
     const yaml =
       'title: a\nedition: "3.4"\nseed: 1\nmachines: [{ name: m1, private-ipv4: 10.0.0.1 }]\n'
-    const findings = documentFindings(
+    const findings = documentIssues(
       'a.yaml',
       `${yaml}expect: [{ never: { journal: a.*b } }]\nends: 1s\n`,
     )
@@ -91,7 +91,7 @@ describe('what never happens', () => {
       ]
     `)
     expect(
-      findings.map(({ severity, mistake }) => [severity, mistake.line, mistake.what]),
+      findings.map((issue) => [issue.severity, issue.line, issue.message]),
     ).toMatchInlineSnapshot(`
       [
         [

@@ -16,10 +16,10 @@ function parseOrRefuse(text: string): void {
     compile(parseScenario(text, { file: 'a.yaml', read: () => '#cloud-config\n' }))
   } catch (thrown) {
     if (!(thrown instanceof SimError)) throw thrown
-    expect(thrown.mistakes.length).toBeGreaterThan(0)
-    for (const { remedy, what } of thrown.mistakes) {
-      expect(what).not.toContain('undefined')
-      expect(remedy).toMatch(/\.$|\?$/)
+    expect(thrown.issues.length).toBeGreaterThan(0)
+    for (const { hint, message } of thrown.issues) {
+      expect(message).not.toContain('undefined')
+      expect(hint).toMatch(/\.$|\?$/)
     }
   }
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
-import { mistakesOf, parse, withLines } from './texts.ts'
+import { issuesOf, parse, withLines } from './texts.ts'
 
 /** The first machine with these datasources, and with its user-data of the short form or without. */
 function withDatasources(lines: readonly string[], shortForm = ', user-data: m.yaml'): string {
@@ -81,11 +81,11 @@ test.each([
   ['a relative path', ['provider: file, path: user-data']],
   ['a bad url', ['provider: url, url: "10.10.10.9/m1"']],
 ])('%s is a mistake in datasources', (_, lines) => {
-  expect(mistakesOf(withDatasources(lines))).toMatchSnapshot()
+  expect(issuesOf(withDatasources(lines))).toMatchSnapshot()
 })
 
 test('a bare machine has no datasources', () => {
   const text = withLines().replace('bare: true', 'bare: true, datasources: [{ provider: ec2 }]')
 
-  expect(mistakesOf(text)).toMatchSnapshot()
+  expect(issuesOf(text)).toMatchSnapshot()
 })

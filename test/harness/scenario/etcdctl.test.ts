@@ -18,7 +18,7 @@ expect: ${expectations}
 ends: 20s
 `
 
-function mistakesOf(text: string): readonly string[] {
+function issuesOf(text: string): readonly string[] {
   try {
     parseScenario(text, OPTIONS)
     return []
@@ -39,7 +39,7 @@ test('a mistake in a command comes with its place and a remedy', () => {
     'get /a --limit',
   ].map((line) => `  - { at: 1s, do: { etcdctl: ${JSON.stringify(line)} } }`)
 
-  expect(mistakesOf(storyOf(steps.join('\n')))).toMatchInlineSnapshot(`
+  expect(issuesOf(storyOf(steps.join('\n')))).toMatchInlineSnapshot(`
     [
       "a.yaml:8:30: "etcdctl" has no command "putt" here. Did you mean "put"? Use one of put, get, del, watch, compaction, txn, lease grant, lease revoke, lease timetolive, lease list, lease keep-alive, member list, member add, member remove, member update, member promote, endpoint health, endpoint status, endpoint hashkv, defrag, alarm list, alarm disarm, move-leader, lock, elect, auth enable, auth disable, user add, user delete, user get, user list, user passwd, user grant-role, user revoke-role, role add, role delete, role get, role list, role grant-permission, role revoke-permission. [SCENARIO_UNKNOWN_COMMAND]",
       "a.yaml:9:30: "etcdctl" has no command "lease grand" here. Did you mean "lease grant"? Use one of lease grant, lease revoke, lease timetolive, lease list, lease keep-alive. [SCENARIO_UNKNOWN_COMMAND]",
@@ -53,7 +53,7 @@ test('a mistake in a command comes with its place and a remedy', () => {
 })
 
 test('edition 0.4 has no version 3', () => {
-  const found = mistakesOf(storyOf('  - { at: 1s, do: { etcdctl: put /a 1 } }', '0.4'))
+  const found = issuesOf(storyOf('  - { at: 1s, do: { etcdctl: put /a 1 } }', '0.4'))
 
   expect(found.join()).toContain('SCENARIO_NO_VERSION_3')
 })

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
-import { mistakesOf, parse, withExpectation, withLines, withMember, withStep } from './texts.ts'
+import { issuesOf, parse, withExpectation, withLines, withMember, withStep } from './texts.ts'
 
 describe('a mistake in the text', () => {
   test.each([
@@ -28,7 +28,7 @@ describe('a mistake in the text', () => {
     ],
     ['no machines', withLines().replace(/machines:\n( {2}- .*\n)+/, 'machines:\n')],
   ])('%s', (_, text) => {
-    expect(mistakesOf(text)).toMatchSnapshot()
+    expect(issuesOf(text)).toMatchSnapshot()
   })
 })
 
@@ -51,7 +51,7 @@ describe('a mistake in the shape', () => {
       '  - { always: { followers: m1 } }',
     ].join('\n')
 
-    expect(mistakesOf(text)).toMatchInlineSnapshot(`
+    expect(issuesOf(text)).toMatchInlineSnapshot(`
       "a.yaml:1:1: The key "title" is missing. Add it, for example \`title: Three machines discover each other\`. [SCENARIO_MISSING_KEY]
       a.yaml:1:1: The key "ends" is missing. Add it, for example \`ends: 70s\`. [SCENARIO_MISSING_KEY]
       a.yaml:1:1: There is no key "titel" here. Did you mean "title"? Use one of title, why, source, edition, seed, any-seed, fails, start, network, discovery, machines, steps, more-steps, bugs, expect, story, remember, ends. [SCENARIO_UNKNOWN_KEY]
@@ -173,13 +173,13 @@ describe('a mistake in the meaning', () => {
     ],
     ['unknown bug from the start', withLines('bugs: [nobody]')],
   ])('%s', (_, text) => {
-    expect(mistakesOf(text)).toMatchSnapshot()
+    expect(issuesOf(text)).toMatchSnapshot()
   })
 
   test('a registry needs a discovery service', () => {
     const text = withExpectation('{ by: 1s, registry: [m1] }').replace(/discovery:.*\n/, '')
 
-    expect(mistakesOf(text)).toMatchInlineSnapshot(
+    expect(issuesOf(text)).toMatchInlineSnapshot(
       `"a.yaml:9:15: "registry" needs a discovery service, and this scenario has none. Add \`discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }\`. [SCENARIO_NO_DISCOVERY]"`,
     )
   })
@@ -191,7 +191,7 @@ test('mistakes carry the line and a caret', () => {
     expect.unreachable()
   } catch (thrown) {
     if (!(thrown instanceof SimError)) throw thrown
-    expect(thrown.mistakes[0]?.excerpt).toMatchInlineSnapshot(`
+    expect(thrown.issues[0]?.excerpt).toMatchInlineSnapshot(`
       "   9 | steps:
         10 |   - { at: 1s, do: { stop: m9 } }
            |                           ^"
@@ -214,7 +214,7 @@ expect:
 ends: 9s
 `
 
-  const places = mistakesOf(text)
+  const places = issuesOf(text)
     .split('\n')
     .map((line) => line.replace(/^a\.yaml:(\d+):.* \[(\w+)\]$/, '$1 $2'))
 

@@ -8,7 +8,7 @@ const SCENARIO = parse(withStep('{ at: 1s, do: { get: { key: /a, via: m1 } }, as
 const read = (text: string, taken: readonly string[] = []) =>
   parseSteps(text, SCENARIO, { file: 'body', taken: new Set(taken), prefix: 'control' })
 
-function mistakesOf(text: string, taken: readonly string[] = []): string {
+function issuesOf(text: string, taken: readonly string[] = []): string {
   try {
     read(text, taken)
     return 'no mistake'
@@ -70,7 +70,7 @@ describe('the name of a response', () => {
   test('is given once', () => {
     const text = ['control-2', 'old', 'new', 'new'].map((name) => `- { do: ${look}, as: ${name} }`)
 
-    expect(mistakesOf(text.join('\n'), ['old'])).toMatchSnapshot()
+    expect(issuesOf(text.join('\n'), ['old'])).toMatchSnapshot()
   })
 })
 
@@ -88,20 +88,20 @@ test('all mistakes come at once, in the words of scenario files, at their places
     '-',
   ].join('\n')
 
-  expect(mistakesOf(text)).toMatchSnapshot()
+  expect(issuesOf(text)).toMatchSnapshot()
 })
 
 test.each(['', 'heel', '4', '{"kill": ', '{"kill": "m9"}', '{"partition": [["m1"]]}'])(
   'a single step has its mistakes at their places too: %s',
   (text) => {
-    expect(mistakesOf(text)).toMatchSnapshot()
+    expect(issuesOf(text)).toMatchSnapshot()
   },
 )
 
 test('only the first of endless mistakes are told', () => {
   const text = `[${Array(10_000).fill('{"kill": "m9"}').join(', ')}]`
 
-  expect(mistakesOf(text).split('\n')).toHaveLength(20)
+  expect(issuesOf(text).split('\n')).toHaveLength(20)
 })
 
 test('a fault has an end and a name, by which a later step heals it', () => {
@@ -110,7 +110,7 @@ test('a fault has an end and a name, by which a later step heals it', () => {
 
   expect(read(`[${slow}, { heal: far }]`)).toEqual([fault, { kind: 'heal', id: 'far' }])
   expect(read('heal: far', ['far'])).toEqual([{ kind: 'heal', id: 'far' }])
-  expect(mistakesOf('heal: far')).toContain('No fault is named "far".')
+  expect(issuesOf('heal: far')).toContain('No fault is named "far".')
 })
 
 test('a step can be about whoever leads, and gives the machine a name for later ones', () => {

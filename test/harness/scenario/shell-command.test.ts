@@ -11,7 +11,7 @@ function codeOf(story: string, line: string): string | undefined {
     read(story, line)
     return undefined
   } catch (thrown) {
-    return thrown instanceof SimError ? thrown.mistakes[0]?.code : String(thrown)
+    return thrown instanceof SimError ? thrown.issues[0]?.code : String(thrown)
   }
 }
 

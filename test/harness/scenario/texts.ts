@@ -9,7 +9,7 @@ const read = (path: string): string | undefined =>
 export const parse = (text: string): Scenario => parseScenario(text, { file: 'a.yaml', read })
 
 /** The mistakes of a text, one line each. */
-export function mistakesOf(text: string): string {
+export function issuesOf(text: string): string {
   try {
     parse(text)
     return 'no mistake'

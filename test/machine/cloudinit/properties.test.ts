@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { formatMistake } from '../../../src/base/errors.ts'
+import { formatIssue } from '../../../src/base/errors.ts'
 import { readLibyaml } from '../../../src/base/go/libyaml-parser.ts'
 import { sourceText } from '../../../src/base/text/source.ts'
 import { provision } from '../../../src/machine/cloudinit/apply-user-data.ts'
@@ -44,19 +44,19 @@ test('provisioning never throws, and what is rejected is explained', () => {
   fc.assert(
     fc.property(fc.oneof(mutated, arbitrary), (text) => {
       const provisioned = provisionAll(text)
-      const mistakes = explainCloudConfig(sourceText('f.yaml', substitute(text, ADDRESSES)))
+      const issues = explainCloudConfig(sourceText('f.yaml', substitute(text, ADDRESSES)))
       const lines = text.split('\n').length
 
       if (provisioned.outcome === 'rejected') {
         expect(provisioned.mistake?.message).not.toBe('')
-        expect(mistakes).toHaveLength(1)
+        expect(issues).toHaveLength(1)
       } else if (provisioned.exitCode === 0) {
-        expect(mistakes.filter((mistake) => mistake.code !== 'TEXT_BINARY')).toEqual([])
+        expect(issues.filter((mistake) => mistake.code !== 'TEXT_BINARY')).toEqual([])
       }
-      for (const mistake of mistakes) {
+      for (const mistake of issues) {
         expect(mistake.line).toBeGreaterThanOrEqual(1)
         expect(mistake.line).toBeLessThanOrEqual(lines)
-        expect(formatMistake(mistake)).not.toMatch(/undefined|null/)
+        expect(formatIssue(mistake)).not.toMatch(/undefined|null/)
       }
     }),
     { numRuns: 2000 },

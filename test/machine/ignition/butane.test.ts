@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { formatMistake } from '../../../src/base/errors.ts'
+import { formatIssue } from '../../../src/base/errors.ts'
 import { DATASOURCES } from '../../../src/machine/cloudinit/datasource.ts'
 import { runButane, translateButane } from '../../../src/machine/ignition/butane.ts'
 import { ignitionFiles } from '../../../src/machine/ignition/files.ts'
@@ -152,7 +152,7 @@ describe('a document for Flatcar (spec 7)', () => {
 describe('looking through a document', () => {
   const found = (text: string): string[] =>
     lintButane('x.bu', text).map(
-      ({ severity, mistake }) => `${severity} ${mistake.line}:${mistake.column} ${mistake.code}`,
+      (issue) => `${issue.severity} ${issue.line}:${issue.column} ${issue.code}`,
     )
 
   test('the document of the seed with a token has nothing to be said about', () => {
@@ -183,7 +183,7 @@ describe('looking through a document', () => {
       '',
     )
 
-    expect(lintButane('x.bu', text).map(({ mistake }) => formatMistake(mistake))).toEqual([
+    expect(lintButane('x.bu', text).map((issue) => formatIssue(issue))).toEqual([
       'x.bu:5:7: The flag --data-dir and the variable ETCD_DATA_DIR are both set: etcd does not start. Remove the flag, and set ETCD_DATA_DIR alone. [BUTANE_FLAG_AND_VARIABLE]',
       'x.bu:5:7: The drop-ins of etcd-member.service are written, but nothing starts it. Add "enabled: true" to the unit. [BUTANE_NEVER_STARTED]',
     ])
@@ -191,8 +191,8 @@ describe('looking through a document', () => {
 
   test('variables that a platform does not set are told, unless a site sets them itself', () => {
     const told = (text: string) =>
-      lintButane('x.bu', text, { datasource: DATASOURCES.get('ec2') }).map(({ mistake }) =>
-        formatMistake(mistake),
+      lintButane('x.bu', text, { datasource: DATASOURCES.get('ec2') }).map((issue) =>
+        formatIssue(issue),
       )
     const own = `    - name: coreos-metadata.service\n      dropins:\n        - name: a.conf\n          contents: |\n            [Service]\n            ExecStart=\n            ExecStart=/opt/bin/site\n`
 

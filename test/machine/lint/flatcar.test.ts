@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { formatMistake } from '../../../src/base/errors.ts'
-import { documentFindings } from '../../../src/harness/scenario/user-data-issues.ts'
+import { formatIssue } from '../../../src/base/errors.ts'
+import { documentIssues } from '../../../src/harness/scenario/user-data-issues.ts'
 
 const told = (text: string): readonly string[] =>
-  documentFindings('a.yaml', text).map(({ mistake }) => formatMistake(mistake))
+  documentIssues('a.yaml', text).map((issue) => formatIssue(issue))
 
 /** Settings of the member's unit follow. */
 const DROP_IN = `variant: flatcar
@@ -66,7 +66,7 @@ steps:
 ends: 10s
 `
 
-  expect(documentFindings('a.yaml', text).map(({ mistake }) => mistake.code)).toEqual(codes)
+  expect(documentIssues('a.yaml', text).map((issue) => issue.code)).toEqual(codes)
 })
 
 test('flags that etcd does not know, and peer addresses that lead nowhere, are told at their line', () => {

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { formatMistake } from '../../../src/base/errors.ts'
+import { formatIssue } from '../../../src/base/errors.ts'
 import { parseCloudConfig } from '../../../src/machine/cloudinit/cloud-config.ts'
 import { DATASOURCES } from '../../../src/machine/cloudinit/datasource.ts'
 import { lintUserData } from '../../../src/machine/lint/lint.ts'
@@ -12,9 +12,7 @@ import { SEED } from '../cloudinit/seed.ts'
 const VECTORS = new URL('../../fixtures/cloud-config/', import.meta.url)
 
 const said = (text: string): string[] =>
-  lintUserData('user-data', text).map(
-    ({ severity, mistake }) => `${severity} ${formatMistake(mistake)}`,
-  )
+  lintUserData('user-data', text).map((issue) => `${issue.severity} ${formatIssue(issue)}`)
 
 test('the document of the seed, its token filled in, has nothing to be said about', () => {
   expect(said(SEED)).toEqual([])
@@ -56,11 +54,9 @@ test.each([
   ['ssh_authorized_keys: [a:b]\n', ['2:23 CLOUD_CONFIG_COLON']],
   ['hostname: {{ name }}\n', ['2:1 CLOUD_CONFIG_WRONG_TYPE']],
 ])('%j is told in one go: %j', (text, expected) => {
-  const findings = lintUserData('user-data', `#cloud-config\n${text}`)
+  const issues = lintUserData('user-data', `#cloud-config\n${text}`)
 
-  expect(
-    findings.map(({ mistake: { line, column, code } }) => `${line}:${column} ${code}`),
-  ).toEqual(expected)
+  expect(issues.map(({ line, column, code }) => `${line}:${column} ${code}`)).toEqual(expected)
 })
 
 test.each([
@@ -72,7 +68,7 @@ test.each([
 ])('etcd listens where it likes, and must be found from elsewhere: %s', (line, code) => {
   const text = SEED.replace('  units:', `    ${line}\n  units:`)
 
-  const codes = lintUserData('user-data', text).map(({ mistake }) => mistake.code)
+  const codes = lintUserData('user-data', text).map((issue) => issue.code)
 
   expect(codes.filter((found) => found.includes('ADDRESS')).join()).toBe(
     code === '' ? '' : `CLOUD_CONFIG_${code}`,
@@ -92,7 +88,7 @@ test('a datasource that knows no addresses leaves the variables empty, and each 
   const datasource = DATASOURCES.get('config-drive')
 
   const codes = lintUserData('user-data', SEED, datasource === undefined ? {} : { datasource }).map(
-    ({ mistake }) => `${mistake.line} ${mistake.code}`,
+    (issue) => `${issue.line} ${issue.code}`,
   )
 
   expect(codes).toEqual(['8 CLOUD_CONFIG_EMPTY_ADDRESS', '9 CLOUD_CONFIG_EMPTY_ADDRESS'])
@@ -101,12 +97,12 @@ test('a datasource that knows no addresses leaves the variables empty, and each 
 test('a document is told to be rejected exactly when it is, findings come in order, within the text', () => {
   fc.assert(
     fc.property(mutatedSeed, (text) => {
-      const findings = lintUserData('user-data', text)
+      const issues = lintUserData('user-data', text)
 
       const isRejected =
         text.startsWith('#cloud-config\n') && parseCloudConfig(text).kind === 'failed'
-      if (isRejected) expect(findings.some(({ severity }) => severity === 'error')).toBe(true)
-      const lines = findings.map(({ mistake }) => mistake.line ?? 0)
+      if (isRejected) expect(issues.some(({ severity }) => severity === 'error')).toBe(true)
+      const lines = issues.map((issue) => issue.line ?? 0)
       expect(lines).toEqual([...lines].sort((a, b) => a - b))
       expect(Math.max(0, ...lines)).toBeLessThanOrEqual(text.split('\n').length)
     }),

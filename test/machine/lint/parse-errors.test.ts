@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
-import { formatMistake } from '../../../src/base/errors.ts'
+import { formatIssue } from '../../../src/base/errors.ts'
 import { sourceText } from '../../../src/base/text/source.ts'
 import { explainCloudConfig } from '../../../src/machine/lint/parse-errors.ts'
 import { SEED } from '../cloudinit/seed.ts'
 
 const explained = (text: string): string =>
   explainCloudConfig(sourceText('user-data.yaml', text))
-    .map((mistake) => `${formatMistake(mistake)}\n${mistake.excerpt ?? ''}`)
+    .map((issue) => `${formatIssue(issue)}\n${issue.excerpt ?? ''}`)
     .join('\n')
 
 test('the document of the seed has no mistakes', () => {

@@ -31,14 +31,16 @@ test('bugs are found by name, all unknown names are refused at once', () => {
   expect(() => findBugs(['asume-dead-means-new', 'x'])).toThrow(
     new SimError([
       {
+        severity: 'error',
         code: 'BUG_UNKNOWN',
-        what: 'No bug is called "asume-dead-means-new".',
-        remedy: `Did you mean "assume-dead-means-new"? Use one of ${BUG_NAMES.join(', ')}.`,
+        message: 'No bug is called "asume-dead-means-new".',
+        hint: `Did you mean "assume-dead-means-new"? Use one of ${BUG_NAMES.join(', ')}.`,
       },
       {
+        severity: 'error',
         code: 'BUG_UNKNOWN',
-        what: 'No bug is called "x".',
-        remedy: `Use one of ${BUG_NAMES.join(', ')}.`,
+        message: 'No bug is called "x".',
+        hint: `Use one of ${BUG_NAMES.join(', ')}.`,
       },
     ]),
   )

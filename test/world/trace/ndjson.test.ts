@@ -27,12 +27,12 @@ const FOOTER = {
 
 const textOf = (events: Iterable<Recorded>): string => [...lines(HEADER, events, FOOTER)].join('\n')
 
-function mistakesOf(text: string): readonly string[] {
+function issuesOf(text: string): readonly string[] {
   try {
     readTrace(text, 'run.ndjson')
   } catch (thrown) {
     if (thrown instanceof SimError) {
-      return thrown.mistakes.map(({ line, code }) => `${line} ${code}`)
+      return thrown.issues.map(({ line, code }) => `${line} ${code}`)
     }
     throw thrown
   }
@@ -75,7 +75,7 @@ test('a damaged file is rejected with every mistake in the order of its lines', 
     .replace('unit.started', 'unit.startet')
     .replace('"t":2,"machine":null', '"t":1.5,"machine":5')
 
-  expect(mistakesOf(damaged)).toEqual([
+  expect(issuesOf(damaged)).toEqual([
     '2 TRACE_BAD_FIELD',
     '3 TRACE_UNKNOWN_KIND',
     '4 TRACE_BAD_PLACE',
@@ -85,17 +85,17 @@ test('a damaged file is rejected with every mistake in the order of its lines', 
 test('files that are cut short, shortened, foreign or empty are rejected', () => {
   const rows = textOf(RUN).split('\n')
 
-  expect(mistakesOf(rows.slice(0, -1).join('\n'))).toEqual(['4 TRACE_NO_END'])
-  expect(mistakesOf(rows.filter((_, position) => position !== 2).join('\n'))).toEqual([
+  expect(issuesOf(rows.slice(0, -1).join('\n'))).toEqual(['4 TRACE_NO_END'])
+  expect(issuesOf(rows.filter((_, position) => position !== 2).join('\n'))).toEqual([
     '3 TRACE_BAD_PLACE',
   ])
-  expect(mistakesOf(rows.filter((_, position) => position !== 3).join('\n'))).toEqual([
+  expect(issuesOf(rows.filter((_, position) => position !== 3).join('\n'))).toEqual([
     '4 TRACE_LOST_EVENTS',
   ])
-  expect(mistakesOf(textOf(RUN).replace('"schema":1', '"schema":2'))).toEqual([
+  expect(issuesOf(textOf(RUN).replace('"schema":1', '"schema":2'))).toEqual([
     '1 TRACE_OTHER_SCHEMA',
   ])
-  expect(mistakesOf('')).toEqual(['1 TRACE_NOT_JSON'])
-  expect(mistakesOf('[1]\n"x"\n')).toEqual(['1 TRACE_NOT_JSON', '2 TRACE_NOT_JSON'])
-  expect(mistakesOf('{}\n')).toEqual(['1 TRACE_NO_HEADER'])
+  expect(issuesOf('')).toEqual(['1 TRACE_NOT_JSON'])
+  expect(issuesOf('[1]\n"x"\n')).toEqual(['1 TRACE_NOT_JSON', '2 TRACE_NOT_JSON'])
+  expect(issuesOf('{}\n')).toEqual(['1 TRACE_NO_HEADER'])
 })

@@ -1,6 +1,6 @@
 import type { JournalMoment } from '../../../analysis/render/journal.ts'
 import type { JournalMatch } from '../../../analysis/render/journal-match.ts'
-import { refuse } from '../../../base/errors.ts'
+import { throwIssue } from '../../../base/errors.ts'
 import { nearestName } from '../../../base/text/suggest.ts'
 import { runScenario } from '../../../harness/run/run.ts'
 import { journalOf, journalUnitsOf } from '../../../harness/run/view/journal.ts'
@@ -66,19 +66,19 @@ function machineOf(scenario: Scenario, wish: string | undefined, { name }: Termi
   const [only] = known
   if (wish === undefined && known.length === 1 && only !== undefined) return only
   if (wish === undefined) {
-    return refuse({
+    return throwIssue({
       code: 'CLI_WHICH_MACHINE',
-      what: `The scenario has ${known.length} machines, each with a journal of its own.`,
-      remedy: `Name one, as in \`${name} journal ${scenario.name} --machine ${only}\`.`,
+      message: `The scenario has ${known.length} machines, each with a journal of its own.`,
+      hint: `Name one, as in \`${name} journal ${scenario.name} --machine ${only}\`.`,
     })
   }
   const hosts = scenario.discovery === null ? known : [...known, 'discovery']
   if (hosts.includes(wish)) return wish
   const close = nearestName(wish, hosts)
-  return refuse({
+  return throwIssue({
     code: 'CLI_UNKNOWN_MACHINE',
-    what: `No machine of the scenario is called "${wish}".`,
-    remedy: `${close === undefined ? '' : `Did you mean "${close}"? `}Use one of ${hosts.join(', ')}.`,
+    message: `No machine of the scenario is called "${wish}".`,
+    hint: `${close === undefined ? '' : `Did you mean "${close}"? `}Use one of ${hosts.join(', ')}.`,
   })
 }
 
@@ -105,10 +105,10 @@ function matchOf(words: readonly string[], options: JournalCommandOptions): Jour
 function refuseMatch(word: string): never {
   const field = word.includes('=') ? word.slice(0, word.indexOf('=')) : word
   const close = nearestName(field, FIELDS)
-  return refuse({
+  return throwIssue({
     code: 'CLI_BAD_MATCH',
-    what: `"${word}" is nothing that journal lines can be chosen by.`,
-    remedy:
+    message: `"${word}" is nothing that journal lines can be chosen by.`,
+    hint:
       `${close === undefined ? '' : `Did you mean "${close}"? `}Write a field and its value, ` +
       `such as _EXE=/usr/bin/coreos-cloudinit; the fields are ${FIELDS.join(', ')}.`,
   })

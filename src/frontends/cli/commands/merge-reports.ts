@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { refuse } from '../../../base/errors.ts'
+import { throwIssue } from '../../../base/errors.ts'
 import { REACHABLE } from '../../../harness/explore/coverage.ts'
 import { pathKind } from '../path-kind.ts'
 import { commandHere } from '../program-name.ts'
@@ -47,10 +47,10 @@ function filesIn(path: string): readonly string[] {
 }
 
 function refuseEmpty(paths: readonly string[]): never {
-  return refuse({
+  return throwIssue({
     code: 'CLI_NO_PARTS',
-    what: `There are no runs in ${paths.map((path) => `"${path}"`).join(', ')}.`,
-    remedy: 'Name the files that `run --resume out/part-1.ndjson` has written, or their folder.',
+    message: `There are no runs in ${paths.map((path) => `"${path}"`).join(', ')}.`,
+    hint: 'Name the files that `run --resume out/part-1.ndjson` has written, or their folder.',
   })
 }
 

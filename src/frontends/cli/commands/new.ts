@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
-import { refuse } from '../../../base/errors.ts'
+import { throwIssue } from '../../../base/errors.ts'
 import { PACKAGE_FOLDER } from '../../../package.ts'
 import { openScenario } from '../open-scenario.ts'
 import { pathKind } from '../path-kind.ts'
@@ -123,17 +123,17 @@ function schemaLine(file: string): string {
 const SCHEMA_LINE = /^# yaml-language-server: .*\n/
 
 function refuseSource(word: string): never {
-  return refuse({
+  return throwIssue({
     code: 'CLI_NO_STORY',
-    what: `"${word}" is no file that could be copied.`,
-    remedy: 'Name a story, such as `--from leader-partition`, or a file of your own.',
+    message: `"${word}" is no file that could be copied.`,
+    hint: 'Name a story, such as `--from leader-partition`, or a file of your own.',
   })
 }
 
 function refuseExisting(file: string): never {
-  return refuse({
+  return throwIssue({
     code: 'CLI_FILE_EXISTS',
-    what: `There is a file "${file}" already.`,
-    remedy: 'Name a new one, or remove it first.',
+    message: `There is a file "${file}" already.`,
+    hint: 'Name a new one, or remove it first.',
   })
 }

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { refuse } from '../../../base/errors.ts'
+import { throwIssue } from '../../../base/errors.ts'
 import { parseScenario } from '../../../harness/scenario/parse.ts'
 import { readDocument, readDocumentBeside } from '../../../load-scenario.ts'
 import { PACKAGE_FOLDER, packagedScenarios } from '../../../package.ts'
@@ -75,10 +75,10 @@ function pageText(): string {
   try {
     return readFileSync(join(PACKAGE_FOLDER, 'dist', 'playground.html'), 'utf8')
   } catch {
-    return refuse({
+    return throwIssue({
       code: 'CLI_NO_PAGE',
-      what: 'The page has not been built.',
-      remedy: 'Run `npm run build` first.',
+      message: 'The page has not been built.',
+      hint: 'Run `npm run build` first.',
     })
   }
 }

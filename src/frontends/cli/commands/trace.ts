@@ -1,4 +1,4 @@
-import { refuse } from '../../../base/errors.ts'
+import { throwIssue } from '../../../base/errors.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { type Run, runScenario } from '../../../harness/run/run.ts'
 import { exportRun } from '../../../harness/run/view/export.ts'
@@ -35,8 +35,8 @@ export async function trace(
   terminal: Terminal,
 ): Promise<ExitCode> {
   const { from, to, only, bug: bugs = [] } = options
-  if (from !== undefined && to !== undefined && from > to) refuse(REVERSED)
-  if (options.format !== 'ndjson' && only !== undefined) refuse(ONLY_WITH_EVENTS)
+  if (from !== undefined && to !== undefined && from > to) throwIssue(REVERSED)
+  if (options.format !== 'ndjson' && only !== undefined) throwIssue(ONLY_WITH_EVENTS)
   findBugs(bugs)
   const kinds = only === undefined ? undefined : new Set(only.flatMap(eventKindsOf))
   const run = openTrace(file, options) ?? (await runOf(file, options.seed, bugs))
@@ -58,14 +58,14 @@ async function runOf(
 
 const REVERSED = {
   code: 'CLI_SPAN_REVERSED',
-  what: '--to is earlier than --from.',
-  remedy: 'Write the earlier time after --from, such as `--from 1s --to 5s`.',
+  message: '--to is earlier than --from.',
+  hint: 'Write the earlier time after --from, such as `--from 1s --to 5s`.',
 }
 
 const ONLY_WITH_EVENTS = {
   code: 'CLI_ONLY_WITH_EVENTS',
-  what: 'A diagram is not made of single kinds of events.',
-  remedy: 'Leave --only out, and choose a part of the run by --from and --to.',
+  message: 'A diagram is not made of single kinds of events.',
+  hint: 'Leave --only out, and choose a part of the run by --from and --to.',
 }
 
 function linesOf(

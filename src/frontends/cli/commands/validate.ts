@@ -1,10 +1,10 @@
-import { formatMistake } from '../../../base/errors.ts'
-import { documentFindings, documentKind } from '../../../harness/scenario/user-data-issues.ts'
+import type { Issue } from '../../../base/errors.ts'
+import { formatIssue } from '../../../base/errors.ts'
+import { documentIssues, documentKind } from '../../../harness/scenario/user-data-issues.ts'
 import { readDocument, readDocumentBeside } from '../../../load-scenario.ts'
 import { DATASOURCES } from '../../../machine/cloudinit/datasource.ts'
 import { validateAsUpstream } from '../../../machine/cloudinit/validate.ts'
 import { runButane } from '../../../machine/ignition/butane.ts'
-import type { Finding } from '../../../machine/lint/finding.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
 /** What `etcdsim validate` was asked. */
@@ -57,23 +57,23 @@ function upstreamReport(raw: string): { lines: readonly string[]; exitCode: 0 | 
 function look(file: string, options: ValidateOptions, terminal: Terminal): ExitCode {
   const raw = readDocument(file)
   const datasource = options.provider === undefined ? undefined : DATASOURCES.get(options.provider)
-  const findings = documentFindings(file, raw, {
+  const issues = documentIssues(file, raw, {
     read: (beside) => readDocumentBeside(file, beside),
     ...(datasource === undefined ? {} : { datasource }),
   })
-  for (const finding of findings) terminal.out(sayFinding(finding))
-  const errors = findings.filter(({ severity }) => severity === 'error').length
-  const warnings = findings.length - errors
+  for (const issue of issues) terminal.out(renderLintIssue(issue))
+  const errors = issues.filter(({ severity }) => severity === 'error').length
+  const warnings = issues.length - errors
   terminal.err(
     `${file} (${documentKind(raw)}): ${count(errors, 'error')}, ${count(warnings, 'warning')}\n`,
   )
   return errors > 0 || (options.strict === true && warnings > 0) ? 2 : 0
 }
 
-function sayFinding({ severity, mistake }: Finding): string {
-  const { excerpt } = mistake
+function renderLintIssue(issue: Issue): string {
+  const { severity, excerpt } = issue
   const shown = excerpt === undefined ? '' : `${excerpt}\n`
-  return `${severity}: ${formatMistake(mistake)}\n${shown}`
+  return `${severity}: ${formatIssue(issue)}\n${shown}`
 }
 
 const count = (number: number, what: string): string =>

@@ -31,15 +31,15 @@ export class FailedLines {
 
   constructor({ broken }: ReportedJob, program: string) {
     this.program = program
-    for (const { file, mistakes } of broken) {
-      for (const [place, mistake] of mistakes.entries()) {
-        const { line, column, what, remedy, code } = mistake
+    for (const { file, issues } of broken) {
+      for (const [place, issue] of issues.entries()) {
+        const { line, column, message, hint, code } = issue
         this.linesOf(file).set(`${place}`, {
           name: file,
-          file: mistake.file ?? file,
+          file: issue.file ?? file,
           line: line?.toString(),
           column: column?.toString(),
-          text: `${what} ${remedy} [${code}]`,
+          text: `${message} ${hint} [${code}]`,
           seeds: [],
           of: 0,
           command: undefined,

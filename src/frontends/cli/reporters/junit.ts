@@ -1,4 +1,4 @@
-import { formatMistake } from '../../../base/errors.ts'
+import { formatIssue } from '../../../base/errors.ts'
 import { commandHere } from '../program-name.ts'
 import type { BrokenFile, ReportedJob, Reporter, ReportOutput, RunGroup } from './reporter.ts'
 import { sayStop } from './reporter.ts'
@@ -53,8 +53,8 @@ function counts(reports: readonly RunReport[], broken = 0): string {
   )
 }
 
-function brokenLines({ file, mistakes }: BrokenFile): readonly string[] {
-  const texts = mistakes.map(formatMistake)
+function brokenLines({ file, issues }: BrokenFile): readonly string[] {
+  const texts = issues.map(formatIssue)
   const message = attribute(texts[0] ?? '')
   return [
     `  <testsuite name=${attribute(file)} ${counts([], 1)}>`,

@@ -1,6 +1,6 @@
 import { appendFileSync, mkdirSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { refuse } from '../../../base/errors.ts'
+import { throwIssue } from '../../../base/errors.ts'
 import type { Terminal } from '../terminal.ts'
 import { writeWhole } from '../write-file.ts'
 import { githubReporter } from './github.ts'
@@ -44,10 +44,10 @@ export function openReporters(
 }
 
 function refuseTwo(names: readonly string[]): never {
-  return refuse({
+  return throwIssue({
     code: 'CLI_TWO_REPORTS',
-    what: `Two reports want standard output: ${names.join(' and ')}.`,
-    remedy: `Give one of them a file, such as \`--reporter ${names.at(-1)}=out/report\`.`,
+    message: `Two reports want standard output: ${names.join(' and ')}.`,
+    hint: `Give one of them a file, such as \`--reporter ${names.at(-1)}=out/report\`.`,
   })
 }
 

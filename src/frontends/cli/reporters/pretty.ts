@@ -89,7 +89,7 @@ class Comparing {
     if (kind === 'missing') return `new      ${name}  seed ${seed}   there is no trace of it`
     this.version = version
     if (comparison.kind !== 'changed') return undefined
-    return `changed  ${name}  seed ${seed}   ${comparison.what}`
+    return `changed  ${name}  seed ${seed}   ${comparison.message}`
   }
 
   /** Empty when nothing was compared. */

@@ -1,4 +1,4 @@
-import type { Mistake } from '../../../base/errors.ts'
+import type { Issue } from '../../../base/errors.ts'
 import type { SeedSpan } from '../seed-range.ts'
 import type { RunReport } from './run-report.ts'
 
@@ -18,7 +18,7 @@ export interface RunGroup {
 export interface BrokenFile {
   /** As the person named it. */
   readonly file: string
-  readonly mistakes: readonly Mistake[]
+  readonly issues: readonly Issue[]
 }
 
 /** What a report is about, as far as it is known before the first run. */

@@ -46,7 +46,7 @@ export interface RunFacts {
 export type Comparison =
   | { readonly kind: 'same' | 'missing'; readonly version: string }
   /** Where it differs first, and how. */
-  | { readonly kind: 'changed'; readonly version: string; readonly what: string }
+  | { readonly kind: 'changed'; readonly version: string; readonly message: string }
 
 /** What is found out about a run besides itself. */
 export interface RunFindings {

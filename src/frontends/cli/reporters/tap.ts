@@ -1,4 +1,4 @@
-import { formatMistake } from '../../../base/errors.ts'
+import { formatIssue } from '../../../base/errors.ts'
 import { commandHere } from '../program-name.ts'
 import type { ReportedJob, Reporter, ReportOutput } from './reporter.ts'
 import { sayStop, sayVersions } from './reporter.ts'
@@ -11,9 +11,9 @@ import { isFine, type RunReport } from './run-report.ts'
 export function tapReporter({ out, name }: ReportOutput, job: ReportedJob): Reporter {
   let number = 0
   out(`TAP version 14\n# ${sayVersions(job)}\n1..${job.count + job.broken.length}\n`)
-  for (const { file, mistakes } of job.broken) {
+  for (const { file, issues } of job.broken) {
     number += 1
-    const texts = mistakes.map((mistake) => `  # ${escaped(formatMistake(mistake))}`)
+    const texts = issues.map((issue) => `  # ${escaped(formatIssue(issue))}`)
     out(`${[`not ok ${number} - ${escaped(file)}`, ...texts].join('\n')}\n`)
   }
   return {

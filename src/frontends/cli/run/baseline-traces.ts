@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
-import { refuse } from '../../../base/errors.ts'
+import { throwIssue } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { Run } from '../../../harness/run/run.ts'
 import { formatEvent } from '../../../world/trace/ndjson.ts'
@@ -18,10 +18,10 @@ export class EarlierTraces {
     this.folder = folder
     this.names = new Set(tracesIn(folder))
     if (this.names.size > 0) return
-    refuse({
+    throwIssue({
       code: 'CLI_NO_TRACES',
-      what: `There are no traces in "${folder}".`,
-      remedy: `Write them with the earlier version: \`etcdsim run FILES --trace ${folder}\`.`,
+      message: `There are no traces in "${folder}".`,
+      hint: `Write them with the earlier version: \`etcdsim run FILES --trace ${folder}\`.`,
     })
   }
 
@@ -39,12 +39,12 @@ export class EarlierTraces {
     for (const recorded of run.chronicle) {
       const now = formatEvent(recorded)
       const then = before[place]
-      if (now !== then) return { kind: 'changed', version, what: sayChange(now, then, version) }
+      if (now !== then) return { kind: 'changed', version, message: sayChange(now, then, version) }
       place += 1
     }
     const rest = before[place]
     if (rest === undefined) return { kind: 'same', version }
-    return { kind: 'changed', version, what: sayChange(undefined, rest, version) }
+    return { kind: 'changed', version, message: sayChange(undefined, rest, version) }
   }
 }
 

@@ -1,8 +1,8 @@
-import { refuse } from '../../../base/errors.ts'
+import { throwIssue } from '../../../base/errors.ts'
 import type { Run } from '../../../harness/run/run.ts'
 import { packageVersion } from '../../../package.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
-import { sayMistakes, sayWarnings } from '../error-handler.ts'
+import { renderIssues, sayWarnings } from '../error-handler.ts'
 import { type OpenedFiles, openScenarios } from '../open-scenario.ts'
 import { openReporters, type ReporterWish } from '../reporters/open-reporter.ts'
 import { isFine } from '../reporters/run-report.ts'
@@ -76,7 +76,7 @@ async function runOnce(
   const { wanted, opened, bugs } = await filesFor(words, options)
   const isAsked = options.reporter?.some(({ name }) => name === 'ndjson') !== true
   if (opened.broken.length > 0) {
-    terminal.err(sayMistakes(opened.broken.flatMap(({ mistakes }) => mistakes)))
+    terminal.err(renderIssues(opened.broken.flatMap(({ issues }) => issues)))
   }
   // Another process of this command has told them already.
   if (isAsked) terminal.err(sayWarnings(opened.warnings))
@@ -144,11 +144,10 @@ async function filesFor(named: readonly string[], options: RunCommandOptions): P
 }
 
 function refuseNothing(): never {
-  return refuse({
+  return throwIssue({
     code: 'CLI_NO_FILES',
-    what: 'Nothing says what to run.',
-    remedy:
-      'Name files or folders, such as `run scenarios`, or use --packaged, --storms or --failed.',
+    message: 'Nothing says what to run.',
+    hint: 'Name files or folders, such as `run scenarios`, or use --packaged, --storms or --failed.',
   })
 }
 

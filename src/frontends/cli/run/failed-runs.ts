@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { refuse } from '../../../base/errors.ts'
+import { throwIssue } from '../../../base/errors.ts'
 
 /** What an earlier report says about runs that were not as they should be. */
 export interface FailedRuns {
@@ -33,10 +33,10 @@ export function failedRuns(path: string): FailedRuns {
   } catch {
     // Told below.
   }
-  return refuse({
+  return throwIssue({
     code: 'CLI_NO_REPORT',
-    what: `"${path}" is not the report of an earlier run.`,
-    remedy: 'Name a file that `--reporter json=run.json` has written.',
+    message: `"${path}" is not the report of an earlier run.`,
+    hint: 'Name a file that `--reporter json=run.json` has written.',
   })
 }
 

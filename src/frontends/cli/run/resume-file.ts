@@ -1,6 +1,6 @@
 import { appendFileSync, mkdirSync, readFileSync, truncateSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { refuse } from '../../../base/errors.ts'
+import { throwIssue } from '../../../base/errors.ts'
 import { commandOf } from '../../../harness/run/run.ts'
 import type { RunReport } from '../reporters/run-report.ts'
 import type { PlannedRun } from './plan.ts'
@@ -30,10 +30,10 @@ export class Ledger {
       for (const report of reportsIn(bytes.toString('utf8', 0, end)))
         this.known.set(keyOf(report), report)
     } catch (thrown) {
-      refuse({
+      throwIssue({
         code: 'CLI_CANNOT_WRITE',
-        what: `"${path}" cannot be written: ${thrown instanceof Error ? thrown.message : thrown}.`,
-        remedy: 'Name a file that can, such as `--resume out/part-1.ndjson`.',
+        message: `"${path}" cannot be written: ${thrown instanceof Error ? thrown.message : thrown}.`,
+        hint: 'Name a file that can, such as `--resume out/part-1.ndjson`.',
       })
     }
   }

@@ -1,6 +1,6 @@
 import { closeSync, mkdirSync, openSync, renameSync, rmSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
-import { refuse } from '../../../base/errors.ts'
+import { throwIssue } from '../../../base/errors.ts'
 import type { Run } from '../../../harness/run/run.ts'
 import { traceRun } from '../../../harness/run/view/trace.ts'
 import { packageVersion } from '../../../package.ts'
@@ -25,10 +25,10 @@ export class TraceFolder {
     try {
       mkdirSync(folder, { recursive: true })
     } catch (thrown) {
-      refuse({
+      throwIssue({
         code: 'CLI_BAD_FOLDER',
-        what: `The folder "${folder}" cannot be made: ${whyOf(thrown)}.`,
-        remedy: 'Name a folder that can be written to, such as `--trace traces`.',
+        message: `The folder "${folder}" cannot be made: ${whyOf(thrown)}.`,
+        hint: 'Name a folder that can be written to, such as `--trace traces`.',
       })
     }
   }
@@ -54,10 +54,10 @@ export class TraceFolder {
       renameSync(partial, path)
     } catch (thrown) {
       rmSync(partial, { force: true })
-      refuse({
+      throwIssue({
         code: 'CLI_CANNOT_WRITE',
-        what: `The trace "${path}" cannot be written: ${whyOf(thrown)}.`,
-        remedy: 'Name another folder after --trace, such as `--trace traces`.',
+        message: `The trace "${path}" cannot be written: ${whyOf(thrown)}.`,
+        hint: 'Name another folder after --trace, such as `--trace traces`.',
       })
     }
   }

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { isNode, type Node, parseDocument } from 'yaml'
-import { refuse } from '../../../base/errors.ts'
+import { throwIssue } from '../../../base/errors.ts'
 import { type Run, runScenario } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { pathKind } from '../path-kind.ts'
@@ -36,10 +36,10 @@ export function updateFiles(
 }
 
 function refuseUpdate(): never {
-  return refuse({
+  return throwIssue({
     code: 'CLI_UPDATE_IN_CI',
-    what: 'Expectations are not updated in CI: every run would pass.',
-    remedy: 'Use --update at home, read what has changed, and commit it.',
+    message: 'Expectations are not updated in CI: every run would pass.',
+    hint: 'Use --update at home, read what has changed, and commit it.',
   })
 }
 

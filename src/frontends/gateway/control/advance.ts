@@ -1,5 +1,5 @@
 import { parseRfc3339 } from '../../../base/date.ts'
-import { refuse } from '../../../base/errors.ts'
+import { throwIssue } from '../../../base/errors.ts'
 import { days, ms, type SimTime } from '../../../base/time.ts'
 import type { Simulation } from '../../../harness/run/simulation.ts'
 import { momentOf } from '../../../harness/run/view/state.ts'
@@ -22,30 +22,30 @@ export type AdvanceOrder =
 export function readAdvance(body: string): AdvanceOrder {
   const { ms: span, until } = readFields(body, ['ms', 'until'], EXAMPLE)
   if ((span === undefined) === (until === undefined)) {
-    refuse({
+    throwIssue({
       code: 'CONTROL_BAD_SPAN',
-      what: `The body has ${span === undefined ? 'neither' : 'both'} "ms" and "until".`,
-      remedy: `Say how far time goes on in one way, such as '${EXAMPLE}'.`,
+      message: `The body has ${span === undefined ? 'neither' : 'both'} "ms" and "until".`,
+      hint: `Say how far time goes on in one way, such as '${EXAMPLE}'.`,
     })
   }
   if (until !== undefined) return readUntil(String(until))
   if (typeof span === 'number' && span >= 0 && span <= LONGEST_MS) {
     return { kind: 'by', us: Math.round(ms(span)) }
   }
-  return refuse({
+  return throwIssue({
     code: 'CONTROL_BAD_SPAN',
-    what: `${JSON.stringify(span).slice(0, 60)} is no number of milliseconds to go on.`,
-    remedy: `Write a number from 0 to ${LONGEST_MS}, a hundred years, such as '${EXAMPLE}'.`,
+    message: `${JSON.stringify(span).slice(0, 60)} is no number of milliseconds to go on.`,
+    hint: `Write a number from 0 to ${LONGEST_MS}, a hundred years, such as '${EXAMPLE}'.`,
   })
 }
 
 function readUntil(text: string): AdvanceOrder {
   const unixUs = parseRfc3339(text)
   if (unixUs !== undefined) return { kind: 'until', text, unixUs }
-  return refuse({
+  return throwIssue({
     code: 'CONTROL_BAD_DATE',
-    what: `"${text.slice(0, 60)}" is no date and time.`,
-    remedy: 'Write it as RFC 3339 tells, such as {"until": "2014-08-10T00:01:00Z"}.',
+    message: `"${text.slice(0, 60)}" is no date and time.`,
+    hint: 'Write it as RFC 3339 tells, such as {"until": "2014-08-10T00:01:00Z"}.',
   })
 }
 
@@ -58,10 +58,10 @@ export function targetOf(order: AdvanceOrder, run: Simulation): SimTime {
   if (order.kind === 'by') return run.now + order.us
   const target = order.unixUs - run.scenario.startUs
   if (target >= run.now) return target
-  return refuse({
+  return throwIssue({
     code: 'CONTROL_TIME_PASSED',
-    what: `${order.text} has passed: it is ${momentOf(run).date}.`,
-    remedy: 'Give a later date, or go back by POST /_sim/reset.',
+    message: `${order.text} has passed: it is ${momentOf(run).date}.`,
+    hint: 'Give a later date, or go back by POST /_sim/reset.',
   })
 }
 

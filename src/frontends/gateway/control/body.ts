@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http'
-import { refuse } from '../../../base/errors.ts'
+import { throwIssue } from '../../../base/errors.ts'
 
 /** The largest body that is read, in bytes. */
 export const MOST_BODY = 1_048_576
@@ -42,24 +42,24 @@ export function readFields<K extends string>(
   example: string,
 ): Readonly<Partial<Record<K, unknown>>> {
   const value = text.trim() === '' ? {} : parseJson(text, example)
-  const remedy = `Send ${known.map((key) => `"${key}"`).join(' or ')}, such as '${example}'.`
+  const hint = `Send ${known.map((key) => `"${key}"`).join(' or ')}, such as '${example}'.`
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    return refuse({ code: 'CONTROL_NO_OBJECT', what: 'The body is no JSON object.', remedy })
+    return throwIssue({ code: 'CONTROL_NO_OBJECT', message: 'The body is no JSON object.', hint })
   }
   const strange = Object.keys(value).find((key) => !(known as readonly string[]).includes(key))
   if (strange === undefined) return value as Readonly<Partial<Record<K, unknown>>>
-  const what = `There is no key "${strange.slice(0, 60)}" here.`
-  return refuse({ code: 'CONTROL_UNKNOWN_KEY', what, remedy })
+  const message = `There is no key "${strange.slice(0, 60)}" here.`
+  return throwIssue({ code: 'CONTROL_UNKNOWN_KEY', message, hint })
 }
 
 function parseJson(text: string, example: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
-    return refuse({
+    return throwIssue({
       code: 'CONTROL_BAD_JSON',
-      what: 'The body is no JSON.',
-      remedy: `Put names in double quotes, and the whole in single ones: curl -d '${example}'.`,
+      message: 'The body is no JSON.',
+      hint: `Put names in double quotes, and the whole in single ones: curl -d '${example}'.`,
     })
   }
 }

@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { type Mistake, SimError } from '../../../base/errors.ts'
+import { type Issue, SimError } from '../../../base/errors.ts'
 
 /** What a caller is told. */
 export interface Answer {
@@ -18,21 +18,22 @@ export function json(value: object, status = 200): Answer {
 }
 
 /** Says what is wrong and what to do, as `{ "mistakes": [...] }`. */
-export function refusal(status: number, mistakes: readonly Mistake[]): Answer {
+export function refusal(status: number, issues: readonly Issue[]): Answer {
   // The excerpt repeats what the caller has just sent, and is not readable within JSON.
-  return json({ mistakes: mistakes.map(({ excerpt: _, ...mistake }) => mistake) }, status)
+  return json({ issues: issues.map(({ excerpt: _, ...issue }) => issue) }, status)
 }
 
 /** The answer to what was thrown: a person's mistake, or a defect of ours. */
 export function answerOfThrown(thrown: unknown): Answer {
-  if (thrown instanceof SimError) return refusal(400, thrown.mistakes)
+  if (thrown instanceof SimError) return refusal(400, thrown.issues)
   const why = thrown instanceof Error ? thrown.message : String(thrown)
-  const mistake = {
+  const issue: Issue = {
+    severity: 'error',
     code: 'CONTROL_DEFECT',
-    what: `etcdsim has failed: ${why}.`,
-    remedy: 'Report it with the scenario and what was sent; POST /_sim/reset begins anew.',
+    message: `etcdsim has failed: ${why}.`,
+    hint: 'Report it with the scenario and what was sent; POST /_sim/reset begins anew.',
   }
-  return refusal(500, [mistake])
+  return refusal(500, [issue])
 }
 
 /** Sends an answer; it ends early when the caller goes. */

@@ -5,7 +5,7 @@ import {
   type Server,
   type ServerResponse,
 } from 'node:http'
-import type { Mistake } from '../../../base/errors.ts'
+import type { Issue } from '../../../base/errors.ts'
 import { isTooLarge, MOST_BODY, readBody } from './body.ts'
 import { type Answer, answerOfThrown, refusal, send } from './response.ts'
 
@@ -96,27 +96,31 @@ async function answerTo(
 
 function unknownPath(path: string, routes: readonly Route[]): Answer {
   const known = routes.map((route) => `${route.method} ${route.path}`).join(', ')
-  const what = `There is nothing at "${path.slice(0, 60)}".`
-  return refusal(404, [{ code: 'CONTROL_UNKNOWN_PATH', what, remedy: `Use one of ${known}.` }])
+  const message = `There is nothing at "${path.slice(0, 60)}".`
+  return refusal(404, [
+    { severity: 'error', code: 'CONTROL_UNKNOWN_PATH', message, hint: `Use one of ${known}.` },
+  ])
 }
 
 function wrongMethod(method: string, { method: right, path }: Route, origin: string): Answer {
-  const mistake = {
+  const issue: Issue = {
+    severity: 'error',
     code: 'CONTROL_WRONG_METHOD',
-    what: `${path} does not take ${method}.`,
-    remedy: `Use ${right}, such as \`curl -X ${right} ${origin}${path}\`.`,
+    message: `${path} does not take ${method}.`,
+    hint: `Use ${right}, such as \`curl -X ${right} ${origin}${path}\`.`,
   }
   const allow = right === 'GET' ? 'GET, HEAD' : right
-  return { ...refusal(405, [mistake]), headers: { allow } }
+  return { ...refusal(405, [issue]), headers: { allow } }
 }
 
 function tooLarge(): Answer {
-  const mistake = {
+  const issue: Issue = {
+    severity: 'error',
     code: 'CONTROL_BODY_TOO_LARGE',
-    what: `The body has more than ${MOST_BODY / 1_048_576} MiB.`,
-    remedy: 'Send fewer steps at once.',
+    message: `The body has more than ${MOST_BODY / 1_048_576} MiB.`,
+    hint: 'Send fewer steps at once.',
   }
-  return refusal(413, [mistake])
+  return refusal(413, [issue])
 }
 
 /** A name under which only this machine itself is reached, perhaps with a port. */
@@ -134,21 +138,23 @@ function isLoopback(address: string | undefined): boolean {
  * Such a page can send forms to 127.0.0.1, and with a name of its own that leads to 127.0.0.1 it could
  * even read the answers. A browser always says where a page comes from; curl says nothing of it.
  */
-function refusalOf(headers: IncomingHttpHeaders): Mistake | undefined {
+function refusalOf(headers: IncomingHttpHeaders): Issue | undefined {
   const { host, origin } = headers
   if (host !== undefined && !LOOPBACK_HOST.test(host)) {
     return {
+      severity: 'error',
       code: 'CONTROL_FOREIGN_HOST',
-      what: `"${host.slice(0, 60)}" is no name of this machine for itself.`,
-      remedy: 'Ask by address, such as http://127.0.0.1 with the port that was printed.',
+      message: `"${host.slice(0, 60)}" is no name of this machine for itself.`,
+      hint: 'Ask by address, such as http://127.0.0.1 with the port that was printed.',
     }
   }
   const site = headers['sec-fetch-site'] ?? 'none'
   const isOwn = origin === undefined || origin.toLowerCase() === `http://${host}`.toLowerCase()
   if (isOwn && (site === 'none' || site === 'same-origin')) return undefined
   return {
+    severity: 'error',
     code: 'CONTROL_FOREIGN_PAGE',
-    what: 'A page from elsewhere may not steer the simulated world.',
-    remedy: 'Use curl, or type the address into the browser.',
+    message: 'A page from elsewhere may not steer the simulated world.',
+    hint: 'Use curl, or type the address into the browser.',
   }
 }

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { refuse } from '../../../base/errors.ts'
+import { throwIssue } from '../../../base/errors.ts'
 import type { Simulation } from '../../../harness/run/simulation.ts'
 import { eventKindsOf } from '../../../world/trace/event-schema.ts'
 import { formatEvent } from '../../../world/trace/ndjson.ts'
@@ -28,18 +28,18 @@ const LOOK_MS = 50
 export function readTraceQuery(query: URLSearchParams): TraceQuery {
   const strange = [...query.keys()].find((key) => !['from', 'only', 'follow'].includes(key))
   if (strange !== undefined) {
-    refuse({
+    throwIssue({
       code: 'CONTROL_UNKNOWN_PARAMETER',
-      what: `There is no parameter "${strange.slice(0, 60)}" here.`,
-      remedy: 'Use from, only and follow, such as ?from=120&only=raft.*&follow.',
+      message: `There is no parameter "${strange.slice(0, 60)}" here.`,
+      hint: 'Use from, only and follow, such as ?from=120&only=raft.*&follow.',
     })
   }
   const from = query.get('from') ?? '1'
   if (!/^\d{1,15}$/.test(from)) {
-    refuse({
+    throwIssue({
       code: 'CONTROL_BAD_SEQ',
-      what: `"${from.slice(0, 60)}" is not the number of an event.`,
-      remedy: 'Write the "seq" of the first event that you want, such as ?from=120.',
+      message: `"${from.slice(0, 60)}" is not the number of an event.`,
+      hint: 'Write the "seq" of the first event that you want, such as ?from=120.',
     })
   }
   const words = query.getAll('only').flatMap((list) => list.split(','))

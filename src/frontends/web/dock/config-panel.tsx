@@ -1,9 +1,9 @@
 import { useSignal } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
+import type { Issue } from '../../../base/errors.ts'
 import { STORY } from '../documents.ts'
-import type { Flaw } from '../play.ts'
-import { flawsOf, load } from '../player.ts'
-import { ask, isBusy, mistakes, reel } from '../state.ts'
+import { lintText, load } from '../player.ts'
+import { ask, isBusy, issues, reel } from '../state.ts'
 
 /** How long somebody must have stopped typing before a text is looked through; milliseconds. */
 const PAUSE = 250
@@ -38,21 +38,21 @@ export function Config() {
 
 function Editor({ file, text }: { file: string; text: string }) {
   const draft = useSignal(ask.value.edits[file] ?? text)
-  const flaws = useSignal<readonly Flaw[]>([])
+  const lintIssues = useSignal<readonly Issue[]>([])
   const area = useRef<HTMLTextAreaElement>(null)
   const written = draft.value
   useEffect(() => {
     let isLatest = true
     const timer = setTimeout(async () => {
-      const found = await flawsOf(file, written)
-      if (isLatest) flaws.value = found
+      const found = await lintText(file, written)
+      if (isLatest) lintIssues.value = found
     }, PAUSE)
     return () => {
       isLatest = false
       clearTimeout(timer)
     }
-  }, [file, written, flaws])
-  const all = [...flaws.value, ...mistakes.value.filter((one) => one.file !== file)]
+  }, [file, written, lintIssues])
+  const all = [...lintIssues.value, ...issues.value.filter((one) => one.file !== file)]
   const isChanged = written !== text
   const boot = (): void => {
     const edits = { ...ask.value.edits, [file]: written }
@@ -61,7 +61,7 @@ function Editor({ file, text }: { file: string; text: string }) {
   return (
     <>
       <div class="editor">
-        <Gutter count={written.split('\n').length} flaws={flaws.value} />
+        <Gutter count={written.split('\n').length} issues={lintIssues.value} />
         <textarea
           ref={area}
           aria-label={file === STORY ? 'Text of the story' : `Text of ${file}`}
@@ -73,7 +73,7 @@ function Editor({ file, text }: { file: string; text: string }) {
           onInput={({ currentTarget }) => (draft.value = currentTarget.value)}
         />
       </div>
-      <Flaws flaws={all} goTo={(flaw) => goTo(area.current, flaw)} />
+      <IssueList issues={all} goTo={(issue) => goTo(area.current, issue)} />
       <button type="button" class="boot" disabled={!isChanged || isBusy.value} onClick={boot}>
         {file === STORY ? 'Play this' : 'Boot with this'}
       </button>
@@ -81,13 +81,14 @@ function Editor({ file, text }: { file: string; text: string }) {
   )
 }
 
-function Flaws({ flaws, goTo }: { flaws: readonly Flaw[]; goTo: (flaw: Flaw) => void }) {
+function IssueList({ issues, goTo }: { issues: readonly Issue[]; goTo: (issue: Issue) => void }) {
   return (
     <ul class="flaws" id="flaws" data-testid="flaws">
-      {flaws.map((flaw) => (
-        <li key={`${flaw.line} ${flaw.column} ${flaw.what}`}>
-          <button type="button" onClick={() => goTo(flaw)}>
-            <b class={flaw.isError ? 'bad' : ''}>Line {flaw.line}</b> {flaw.what} {flaw.remedy}
+      {issues.map((issue) => (
+        <li key={`${issue.line} ${issue.column} ${issue.message}`}>
+          <button type="button" onClick={() => goTo(issue)}>
+            <b class={issue.severity === 'error' ? 'bad' : ''}>Line {issue.line ?? 1}</b>{' '}
+            {issue.message} {issue.hint}
           </button>
         </li>
       ))}
@@ -95,8 +96,8 @@ function Flaws({ flaws, goTo }: { flaws: readonly Flaw[]; goTo: (flaw: Flaw) => 
   )
 }
 
-function Gutter({ count, flaws }: { count: number; flaws: readonly Flaw[] }) {
-  const marked = new Set(flaws.map(({ line }) => line))
+function Gutter({ count, issues }: { count: number; issues: readonly Issue[] }) {
+  const marked = new Set(issues.map(({ line = 1 }) => line))
   const numbers = Array.from({ length: count }, (_, position) => position + 1)
   return (
     <div class="gutter" aria-hidden="true">
@@ -110,7 +111,7 @@ function Gutter({ count, flaws }: { count: number; flaws: readonly Flaw[] }) {
 }
 
 /** Puts the caret where a mistake is. */
-function goTo(area: HTMLTextAreaElement | null, { line, column }: Flaw): void {
+function goTo(area: HTMLTextAreaElement | null, { line = 1, column = 1 }: Issue): void {
   if (area === null) return
   const before = area.value.split('\n').slice(0, line - 1)
   const at = before.reduce((sum, text) => sum + text.length + 1, 0) + column - 1

@@ -1,7 +1,7 @@
 import { useSignal } from '@preact/signals'
 import { TYPED } from '../../../harness/scenario/shell-command.ts'
 import { typeOn } from '../player.ts'
-import { focus, isBusy, mistakes, picture, reel } from '../state.ts'
+import { focus, isBusy, issues, picture, reel } from '../state.ts'
 
 /** What to type first, by edition. */
 const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
@@ -20,7 +20,7 @@ export function Prompt() {
   const { mark } = picture.value.actors[name] ?? { mark: 'off' }
   if (mark === 'off') return null
   const examples = EXAMPLES[reel.value.edition] ?? []
-  const mistake = mistakes.value.find(({ file }) => file === TYPED)
+  const issue = issues.value.find(({ file }) => file === TYPED)
   const run = async (event: Event): Promise<void> => {
     event.preventDefault()
     const wanted = line.value.trim()
@@ -46,9 +46,9 @@ export function Prompt() {
           <option key={example} value={example} />
         ))}
       </datalist>
-      {mistake !== undefined && (
+      {issue !== undefined && (
         <p role="alert">
-          {mistake.what} {mistake.remedy}
+          {issue.message} {issue.hint}
         </p>
       )}
     </form>

@@ -4,7 +4,7 @@ import type {
   ReachObstacle,
   ReachTarget,
 } from '../../../analysis/render/reachability.ts'
-import { refuse } from '../../../base/errors.ts'
+import { throwIssue } from '../../../base/errors.ts'
 import { parseUrl } from '../../../base/go/url.ts'
 import { ms, type SimTime, seconds } from '../../../base/time.ts'
 import type { DialOutlook } from '../../../sim/network/reachability.ts'
@@ -36,10 +36,10 @@ export function reachNow(simulation: Simulation, options: ReachOptions = {}): Re
   const machines = simulation.machines()
   const targets = targetsOf(simulation, options.port)
   if (machines.length * targets.length > MOST_CELLS) {
-    refuse({
+    throwIssue({
       code: 'REACH_TOO_MANY',
-      what: `${machines.length} machines and ${targets.length} addresses make too many requests.`,
-      remedy: `Look at an earlier moment, or at a scenario with at most ${MOST_CELLS} pairs.`,
+      message: `${machines.length} machines and ${targets.length} addresses make too many requests.`,
+      hint: `Look at an earlier moment, or at a scenario with at most ${MOST_CELLS} pairs.`,
     })
   }
   const answers = ask(simulation, machines, targets)

@@ -157,7 +157,10 @@ function wantedLine(
   const at = [...path, 'journal']
   if (typeof said === 'string') {
     if (said.includes('.*')) {
-      into.warnings.push(problem('SCENARIO_PLAIN_PATTERN', at, { text: said }))
+      into.warnings.push({
+        ...problem('SCENARIO_PLAIN_PATTERN', at, { text: said }),
+        severity: 'warning',
+      })
     }
     return { contains: said }
   }

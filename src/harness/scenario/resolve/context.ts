@@ -6,15 +6,15 @@ import type {
   MachineBlueprint,
   MicrosRange,
 } from '../../../world/runtime/config.ts'
-import { type Path, type Problem, problem } from '../issues.ts'
+import { type Path, problem, type ScenarioIssue } from '../issues.ts'
 import type { Place } from '../scenario.ts'
 
 /** What is known while a scenario's words are given their meaning; owned by one parse. */
 export interface Resolving {
   /** In the order in which they are found. */
-  readonly problems: Problem[]
+  readonly problems: ScenarioIssue[]
   /** What is no mistake, and yet hardly meant. */
-  readonly warnings: Problem[]
+  readonly warnings: ScenarioIssue[]
   /** Machines that a step finds when it happens; null where none can be named so. */
   readonly roles: RoleNames | null
   readonly edition: Edition

@@ -9,7 +9,7 @@ import {
   type MachineBlueprint,
   type NetworkBlueprint,
 } from '../../../world/runtime/config.ts'
-import { type Path, type Problem, problem } from '../issues.ts'
+import { type Path, problem, type ScenarioIssue } from '../issues.ts'
 import { programsOf } from '../programs.ts'
 import type { Place, Scenario, ScenarioStep } from '../scenario.ts'
 import { type ClauseShape, type ScenarioShape, type StepShape, stepSchema } from '../schema.ts'
@@ -48,11 +48,11 @@ export function resolveScenario(
   options: ResolveOptions,
 ): {
   readonly scenario: Scenario
-  readonly problems: readonly Problem[]
-  readonly warnings: readonly Problem[]
+  readonly problems: readonly ScenarioIssue[]
+  readonly warnings: readonly ScenarioIssue[]
 } {
-  const problems: Problem[] = []
-  const warnings: Problem[] = []
+  const problems: ScenarioIssue[] = []
+  const warnings: ScenarioIssue[] = []
   const { known, placeOf, read } = options
   const readBytes = options.readBytes ?? ((path) => bytesIn(read(path)))
   const edition = editionOf(shape)
@@ -109,7 +109,10 @@ function warnOfDark({ machines, warnings }: Resolving, does: readonly Interventi
   )
   for (const [position, { name, bare, bootsAt }] of [...machines.values()].entries()) {
     if (bare || bootsAt !== null || booted.has(name)) continue
-    warnings.push(problem('SCENARIO_NEVER_ON', ['machines', position], { name }))
+    warnings.push({
+      ...problem('SCENARIO_NEVER_ON', ['machines', position], { name }),
+      severity: 'warning',
+    })
   }
 }
 

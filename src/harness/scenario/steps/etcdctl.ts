@@ -3,7 +3,7 @@ import { formatDuration } from '../../../base/text/duration.ts'
 import { type CommandMistake, readCommandLine } from '../../../etcd/etcdctl/command-line.ts'
 import { splitWords } from '../../../etcd/etcdctl/shell-split.ts'
 import { addressOf } from '../../../world/runtime/config.ts'
-import { type Path, type Problem, problem } from '../issues.ts'
+import { type Path, problem, type ScenarioIssue } from '../issues.ts'
 import { duration, machineName, machines, text } from '../schema-primitives.ts'
 import { editionTraits } from '../version-traits.ts'
 import { act, type Of, type Step, type StepWriting } from './define-step.ts'
@@ -70,7 +70,7 @@ function readEtcdctl(step: Step, said: z.output<typeof etcdctl>): readonly Of<'e
   ]
 }
 
-function problemOf(mistake: CommandMistake, at: Path): Problem {
+function problemOf(mistake: CommandMistake, at: Path): ScenarioIssue {
   switch (mistake.kind) {
     case 'unknown-command':
       return problem('SCENARIO_UNKNOWN_COMMAND', at, mistake)

@@ -1,4 +1,4 @@
-import { type Mistake, refuse, SimError } from '../../../base/errors.ts'
+import { type Issue, SimError, throwIssue } from '../../../base/errors.ts'
 import { parseUrl } from '../../../base/go/url.ts'
 import { nearestName } from '../../../base/text/suggest.ts'
 import { days, NEVER } from '../../../base/time.ts'
@@ -18,10 +18,10 @@ export function checkIntervention(core: Core, does: Intervention): void {
   if (does.kind === 'start') checkProgram(core, does)
   const url = urlIn(does)
   if (url !== undefined && parseUrl(url).kind !== 'url') {
-    refuse({
+    throwIssue({
       code: 'WORLD_BAD_URL',
-      what: `"${url}" is not a URL.`,
-      remedy: 'Write it as http://10.10.10.1:4001/v2/keys/a.',
+      message: `"${url}" is not a URL.`,
+      hint: 'Write it as http://10.10.10.1:4001/v2/keys/a.',
     })
   }
   checkNumbers(does)
@@ -31,10 +31,10 @@ type Start = Extract<Intervention, { readonly kind: 'start' }>
 
 function checkProgram(core: Core, { machine, program }: Start): void {
   if (core.programs.find(program, core.machineNamed(machine).edition) !== undefined) return
-  refuse({
+  throwIssue({
     code: 'WORLD_UNKNOWN_PROGRAM',
-    what: `No program is called "${program}".`,
-    remedy: 'Start "etcd".',
+    message: `No program is called "${program}".`,
+    hint: 'Start "etcd".',
   })
 }
 
@@ -52,10 +52,10 @@ export function refuseHost(core: Core, name: string, where: string): never {
   const close = nearestName(name, known)
   const listed = known.slice(0, MOST_LISTED).join(', ')
   const more = known.length > MOST_LISTED ? ', ...' : ''
-  return refuse({
+  return throwIssue({
     code: 'WORLD_UNKNOWN_HOST',
-    what: `No host is called "${name}" (in ${where}).`,
-    remedy: `${close === undefined ? '' : `Did you mean "${close}"? `}Use one of ${listed}${more}.`,
+    message: `No host is called "${name}" (in ${where}).`,
+    hint: `${close === undefined ? '' : `Did you mean "${close}"? `}Use one of ${listed}${more}.`,
   })
 }
 
@@ -84,16 +84,16 @@ const RANGES: ReadonlyMap<string, Range> = new Map([
 ])
 
 function checkNumbers(does: Intervention): void {
-  const mistakes: Mistake[] = []
-  collectMistakes(does.kind, does, mistakes)
-  if (mistakes.length > 0) throw new SimError(mistakes)
+  const issues: Issue[] = []
+  collectIssues(does.kind, does, issues)
+  if (issues.length > 0) throw new SimError(issues)
 }
 
-function collectMistakes(kind: Intervention['kind'], fields: object, mistakes: Mistake[]): void {
+function collectIssues(kind: Intervention['kind'], fields: object, issues: Issue[]): void {
   for (const field in fields) {
     const value = (fields as Readonly<Record<string, unknown>>)[field]
     if (field === 'effect' && typeof value === 'object' && value !== null) {
-      collectMistakes(kind, value, mistakes)
+      collectIssues(kind, value, issues)
     }
     if (typeof value !== 'number') continue
     const range = RANGES.get(field)
@@ -102,10 +102,11 @@ function collectMistakes(kind: Intervention['kind'], fields: object, mistakes: M
     const least = kind === 'skew' && field === 'byUs' ? -LONGEST : range.least
     const isWhole = Number.isInteger(value) || value === NEVER
     if (isWhole && value >= least && value <= range.most) continue
-    mistakes.push({
+    issues.push({
+      severity: 'error',
       code: 'WORLD_BAD_NUMBER',
-      what: `"${field}" of ${kind} is ${value}: no whole number from ${least} to ${range.most}.`,
-      remedy: `Write one, such as ${range.example}.`,
+      message: `"${field}" of ${kind} is ${value}: no whole number from ${least} to ${range.most}.`,
+      hint: `Write one, such as ${range.example}.`,
     })
   }
 }

@@ -68,7 +68,7 @@ describe('who may ask', () => {
 
     expect([answer.status, answer.headers['access-control-allow-origin']]).toEqual([403, undefined])
     expect(JSON.parse(answer.body)).toMatchObject({
-      mistakes: [{ code: expect.stringMatching(/^CONTROL_FOREIGN/) }],
+      issues: [{ code: expect.stringMatching(/^CONTROL_FOREIGN/) }],
     })
     expect(control.gateway.session.run.interventions).toEqual([])
   })
