@@ -1,3 +1,20 @@
+/**
+ * Explains what went wrong in a run. etcd has no counterpart: a diagnosis sees the whole trace, a member only its part.
+ *
+ * 1. `facts/` folds the trace into `RunFacts`: etcd starts, member lists, faults and failed requests.
+ * 2. `symptom.ts` derives the `Symptom`s: what an operator would notice, such as a member that exited.
+ * 3. Each `DiagnosisRule` (`rule.ts`, `rules/`) returns `Finding`s: possible causes, each with the symptoms that it
+ *    would explain and with `Fix`es (`fixes/`), which are data.
+ * 4. `ranking.ts` merges equal findings and picks those that explain the most symptoms.
+ * 5. `engine.ts` repeats this before each action that may have fixed something, so that past problems are reported too.
+ *
+ * `harness/run/fixes` verifies the fixes on forks of the run.
+ *
+ * To add a rule, export a `DiagnosisRule` from a new file in a topic folder of `rules/`, and add it to `RULES` in
+ * `registry.ts`. Scenario files can then expect its names. `rules/storage/lost-disk.ts` is a short example. A rule may
+ * match the output of the simulated programs, but never etcdsim's own messages.
+ */
+
 import { saySpan } from '../../base/text/format-time.ts'
 import { sayNames } from '../../base/text/name-list.ts'
 import type { SimTime } from '../../base/time.ts'
@@ -5,7 +22,9 @@ import type { Recorded } from '../../world/trace/event.ts'
 import { findIncidents, type Incident } from './engine.ts'
 import type { DiagnosisContext } from './facts/facts.ts'
 import { commandOf } from './facts/rejected-requests.ts'
-import { formatTime, type Symptom } from './symptom.ts'
+import { isOneOf } from './one-of.ts'
+import type { Symptom } from './symptom.ts'
+import { formatTime } from './text.ts'
 
 /** A trouble with its one cause, said by someone who sees everything. */
 export interface Diagnosis {
@@ -51,22 +70,33 @@ export function toDiagnosis(incident: Omit<Incident, 'first' | 'alternatives'>):
   }
 }
 
-/** Symptoms in words; the same of several machines at once is said once. @param since Time of their cause. */
+/**
+ * Formats the symptoms of a cause. Machines that fail in the same way share one line.
+ *
+ * @param since - The time of the cause.
+ */
 export function formatEffects(follows: readonly Symptom[], since: SimTime): readonly string[] {
-  const groups = new Map<string, Symptom[]>()
+  const groups = new Map<Symptom | Symptom['kind'], Symptom[]>()
   for (const one of follows.map((symptom) => sinceCause(symptom, since))) {
-    // Machines that fail alike are told with the time of the first.
-    const isShared = /^(?:ended|not-started|waits|apart|unheard|no-quorum|forgotten)$/.test(
+    const isShared = isOneOf(
       one.kind,
+      'ended',
+      'not-started',
+      'waits',
+      'apart',
+      'unheard',
+      'no-quorum',
+      'forgotten',
     )
-    const key = isShared ? one.kind : `${one.kind} ${formatSymptom(one, [one.machine])}`
+    const key = isShared ? one.kind : one
     groups.set(key, [...(groups.get(key) ?? []), one])
   }
-  return [...groups.values()].flatMap((all) => {
+  const lines = [...groups.values()].flatMap((all) => {
     const [first, ...others] = all.sort((a, b) => a.at - b.at)
     const machines = [...new Set(all.map(({ machine }) => machine))]
     return first === undefined ? [] : [formatSymptom(first, machines, others.at(-1)?.at)]
   })
+  return [...new Set(lines)]
 }
 
 /** An etcd that had ended before for another reason is told of with the first end that this cause has led to. */

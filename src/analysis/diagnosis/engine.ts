@@ -5,10 +5,11 @@ import { createFactsBuilder, type FactsBuilder } from './facts/builder.ts'
 import { isUse, observe, toRunFacts } from './facts/collect.ts'
 import type { DiagnosisContext, RunFacts, Start } from './facts/facts.ts'
 import { quorumOf } from './facts/quorum.ts'
-import { type Cause, chooseCauses, type Explained, groupFindings } from './finding.ts'
-import { known, unexplained } from './known.ts'
-import { SUSPECTS } from './registry.ts'
-import { flawedDocument } from './rules/config/user-data.ts'
+import { isOneOf } from './one-of.ts'
+import { type Cause, chooseCauses, type Explained, groupFindings } from './ranking.ts'
+import { RULES } from './registry.ts'
+import { runRule } from './rule.ts'
+import { unexplained } from './rules/unexplained.ts'
 import { type Symptom, symptomsOf } from './symptom.ts'
 
 /** A cause that hurt for a while; `until` is null when it still does. */
@@ -26,15 +27,14 @@ export interface Incident extends Explained {
  */
 export function explain(facts: RunFacts): readonly Explained[] {
   const symptoms = symptomsOf(facts)
-  // Only what is known of documents and tokens has a word where nobody is hurt.
-  const suspects = symptoms.length === 0 ? [known, flawedDocument] : SUSPECTS
-  const causes = groupFindings(suspects.flatMap((suspect) => suspect(facts, symptoms))).map(
-    (cause) => withQuorum(facts, symptoms, cause),
+  const rules = symptoms.length === 0 ? RULES.filter(({ hasNotes }) => hasNotes) : RULES
+  const causes = groupFindings(rules.map((rule) => runRule(rule, facts, symptoms))).map((cause) =>
+    withQuorum(facts, symptoms, cause),
   )
   const chosen = chooseCauses(causes, symptoms)
   const reported = new Set(chosen.flatMap(({ follows }) => follows))
   const rest = symptoms.filter((one) => !reported.has(one))
-  const unknownCauses = chooseCauses(groupFindings(unexplained(facts, rest)), rest)
+  const unknownCauses = chooseCauses(groupFindings([runRule(unexplained, facts, rest)]), rest)
   const unhealthy = new Set([...chosen, ...unknownCauses].flatMap(({ cause }) => cause.machines))
   const notes = causes.filter(
     ({ isNote = false, machines, explains }) =>
@@ -46,15 +46,15 @@ export function explain(facts: RunFacts): readonly Explained[] {
   ]
 }
 
-/** Whether a cluster is hurt, 0, or only a call that somebody made, 1: that one is told after it. */
+/** Whether a cluster is affected, 0, or only a call that somebody made, 1: that one is told after it. */
 const rankOf = ({ follows }: Pick<Explained, 'follows'>): number =>
-  Number(follows.every(({ kind }) => /^(?:refused|rejected|unanswered)$/.test(kind)))
+  Number(follows.every(({ kind }) => isOneOf(kind, 'refused', 'rejected', 'unanswered')))
 
 /** Who names why members did not start names why their cluster has no majority, if they would be one. */
 function withQuorum(facts: RunFacts, symptoms: readonly Symptom[], cause: Cause): Cause {
   const { isProven = false, explains } = cause
   const kept = new Set(
-    explains.filter(({ kind }) => /^(?:ended|not-started)$/.test(kind)).map((one) => one.machine),
+    explains.filter(({ kind }) => isOneOf(kind, 'ended', 'not-started')).map((one) => one.machine),
   )
   if (!isProven || kept.size === 0) return cause
   const missed = symptoms.filter((symptom) => {
@@ -141,21 +141,23 @@ const mayFix = (does: Intervention, { failedCommands }: FactsBuilder): boolean =
 function isNoticed({ cause, follows }: Explained, { failures }: RunFacts): boolean {
   // That a member is not there, or not yet, is no trouble once it is; so it is with who is let in later.
   if (
-    /^(?:not-running|addition-refused|removal-refused)$/.test(cause.name) ||
+    isOneOf(cause.name, 'not-running', 'addition-refused', 'removal-refused') ||
     follows.every(({ kind }) => kind === 'unanswered') ||
     (cause.name === 'unexplained' && follows.every(({ kind }) => kind === 'waits'))
   )
     return false
-  const isQuiet = ({ kind }: Symptom): boolean => /^(?:no-quorum|unsteady|slow)$/.test(kind)
+  const isQuiet = ({ kind }: Symptom): boolean => isOneOf(kind, 'no-quorum', 'unsteady', 'slow')
   return !follows.every(isQuiet) || failures.some(({ at }) => at >= cause.at)
 }
 
 const isWider = (cause: Cause, other: Cause): boolean =>
   cause.name === other.name && other.machines.every((machine) => cause.machines.includes(machine))
 
-/** Trouble of the whole cluster shows at whichever member is asked. */
+/** A cluster-wide problem shows on whichever member receives a request. */
 const isSameProblem = (cause: Cause, other: Cause): boolean =>
-  cause.name === other.name && cause.sentence === other.sentence
+  cause.name === other.name &&
+  cause.problemKey !== undefined &&
+  cause.problemKey === other.problemKey
 
 /** Whether all that a cause has led to is still there, under another cause. */
 const isStillFelt = ({ follows }: Explained, reported: readonly Explained[]): boolean =>
@@ -197,7 +199,7 @@ function note(
     // What is told of more machines by now is no trouble of its own.
     if (reported.some(({ cause }) => isWider(cause, incident.cause))) continue
     // What was done about it meanwhile is no part of it.
-    const until = /^(?:cut-off|firewall|slow-disk)$/.test(incident.cause.name) ? touchedAt : now
+    const until = isOneOf(incident.cause.name, 'cut-off', 'firewall', 'slow-disk') ? touchedAt : now
     found.set(`${key} ${incident.first.cause.seq}`, { ...incident, ...incident.first, until })
   }
   for (const one of reported) {

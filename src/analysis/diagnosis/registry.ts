@@ -1,26 +1,36 @@
-import { DIAGNOSERS } from './discovery/registry.ts'
-import type { Suspect } from './finding.ts'
-import { known } from './known.ts'
+import type { DiagnosisRule } from './rule.ts'
 import { bootstrapMismatch } from './rules/bootstrap/bootstrap-mismatch.ts'
 import { bootstrappedSeparately } from './rules/bootstrap/bootstrapped-separately.ts'
-import { duplicateName04 } from './rules/bootstrap/duplicate-name-04.ts'
+import { duplicateName } from './rules/bootstrap/duplicate-name.ts'
 import { nameTwice } from './rules/bootstrap/name-twice.ts'
 import { noBootstrapMember } from './rules/bootstrap/no-bootstrap-member.ts'
 import { rebootstrapped } from './rules/bootstrap/rebootstrapped.ts'
-import { COMMAND_CAUSES, etcdctlError } from './rules/client/etcdctl-error/etcdctl-error.ts'
+import { etcdctlError } from './rules/client/etcdctl-error/etcdctl-error.ts'
 import { listensElsewhere, listensToItself } from './rules/client/listen-address.ts'
 import { otherKeySpace } from './rules/client/other-key-space.ts'
 import { unreachableEndpoint } from './rules/client/unreachable-endpoint.ts'
 import { v2ApiOff } from './rules/client/v2-api-off.ts'
 import { wrongPort } from './rules/client/wrong-port.ts'
 import { electionTooSoon } from './rules/config/election-too-soon.ts'
+import { invalidCloudConfig } from './rules/config/invalid-cloud-config.ts'
+import { noPrivateAddress } from './rules/config/no-private-address.ts'
+import { noUserData } from './rules/config/no-user-data.ts'
 import { startedTooEarly } from './rules/config/started-too-early.ts'
-import { REFUSED_SETTINGS, startupError } from './rules/config/startup-error/startup-error.ts'
+import { startupError } from './rules/config/startup-error/startup-error.ts'
+import { tokenPlaceholder } from './rules/config/token-placeholder.ts'
 import { failedUnit, flawedDocument } from './rules/config/user-data.ts'
 import { wrongClock } from './rules/config/wrong-clock.ts'
+import { burntToken } from './rules/discovery/burnt-token.ts'
+import { deadCluster } from './rules/discovery/dead-cluster.ts'
 import { discoveryOnMember } from './rules/discovery/discovery-on-member.ts'
+import { fullCluster } from './rules/discovery/full-cluster.ts'
+import { incompleteCluster } from './rules/discovery/incomplete-cluster.ts'
 import { noServiceResponse } from './rules/discovery/no-service-response.ts'
+import { registeredBefore } from './rules/discovery/registered-before.ts'
+import { rivalCluster } from './rules/discovery/rival-cluster.ts'
 import { secondCluster } from './rules/discovery/second-cluster.ts'
+import { serviceUnreachable } from './rules/discovery/service-unreachable.ts'
+import { staleToken } from './rules/discovery/stale-token.ts'
 import { tokensDiffer } from './rules/discovery/tokens-differ.ts'
 import { unknownToken } from './rules/discovery/unknown-token.ts'
 import { additionRefused } from './rules/membership/addition-refused.ts'
@@ -34,6 +44,7 @@ import { notAdded } from './rules/membership/not-added.ts'
 import { quorumLost } from './rules/membership/quorum-lost.ts'
 import { removalRefused } from './rules/membership/removal-refused.ts'
 import { removedMember } from './rules/membership/removed-member.ts'
+import { firewall } from './rules/network/firewall.ts'
 import { loopbackAdvertised } from './rules/network/loopback-advertised.ts'
 import { loopbackJoiner } from './rules/network/loopback-joiner.ts'
 import { loopbackListeners } from './rules/network/loopback-listeners.ts'
@@ -44,14 +55,16 @@ import { portsDiffer } from './rules/network/ports-differ.ts'
 import { sharedAddress } from './rules/network/shared-address.ts'
 import { slowNetwork } from './rules/network/slow-network.ts'
 import { unknownName } from './rules/network/unknown-name.ts'
+import { unreachablePeerAddress } from './rules/network/unreachable-peer-address.ts'
 import { badDataDir } from './rules/storage/bad-data-dir.ts'
 import { lostDisk } from './rules/storage/lost-disk.ts'
 import { otherDirectory } from './rules/storage/other-directory.ts'
 import { sharedDirectory } from './rules/storage/shared-directory.ts'
 import { slowDisk } from './rules/storage/slow-disk.ts'
+import { unexplained } from './rules/unexplained.ts'
 
-/** All known kinds of trouble. Of two that explain the same since the same time, the first is told. */
-export const SUSPECTS: readonly Suspect[] = [
+/** Every diagnosis rule. If two findings rank equally, the one from the earlier rule is reported. */
+export const RULES: readonly DiagnosisRule[] = [
   badPeerUrl,
   quorumLost,
   partitioned,
@@ -90,7 +103,8 @@ export const SUSPECTS: readonly Suspect[] = [
   learnerBehind,
   otherKeySpace,
   sharedDirectory,
-  duplicateName04,
+  staleToken,
+  duplicateName,
   unknownToken,
   bootstrapMismatch,
   secondCluster,
@@ -99,52 +113,25 @@ export const SUSPECTS: readonly Suspect[] = [
   slowNetwork,
   lossyNetwork,
   wrongClock,
-  known,
+  invalidCloudConfig,
+  tokenPlaceholder,
+  noPrivateAddress,
+  noUserData,
+  serviceUnreachable,
+  unreachablePeerAddress,
+  firewall,
+  deadCluster,
+  burntToken,
+  registeredBefore,
+  incompleteCluster,
+  rivalCluster,
+  fullCluster,
   flawedDocument,
   failedUnit,
   startupError,
 ]
 
-/** Names of everything that can be diagnosed, for expectations. */
+/** The names that a scenario can expect as a diagnosis, sorted. */
 export const CAUSE_NAMES: readonly string[] = [
-  ...new Set([
-    ...DIAGNOSERS.map(({ name }) => name),
-    ...['quorum-lost', 'cut-off', 'removed-member', 'lost-disk', 'founded-twice', 'founded-apart'],
-    ...[
-      'lists-differ',
-      'not-added',
-      'new-name',
-      'addition-refused',
-      'forced-apart',
-      'forced-alone',
-      'member-gone',
-      'other-directory',
-    ],
-    ...[
-      'moved-address',
-      'not-running',
-      'nobody-founds',
-      'listens-to-itself',
-      'wrong-port',
-      'v2-api-off',
-      'shared-directory',
-    ],
-    ...[
-      'started-too-early',
-      'listens-elsewhere',
-      'shared-address',
-      'tokens-differ',
-      'discovery-on-member',
-    ],
-    ...['unknown-token', 'misspelt-token', 'founders-disagree', 'second-cluster'],
-    ...['ports-differ', 'no-discovery-service'],
-    ...['slow-disk', 'slow-network', 'lossy-network', 'wrong-clock'],
-    ...['flawed-document', 'missing-file', 'required-unit-failed', 'missing-program'],
-    ...['config-not-applied', 'command-before-failed'],
-    ...['unknown-specifier', 'not-simulated', 'unexplained'],
-    ...['copied-disk', 'old-disk', 'damaged-disk', 'name-twice', 'unknown-name', 'removal-refused'],
-    'bad-peer-url',
-    ...COMMAND_CAUSES,
-    ...REFUSED_SETTINGS,
-  ]),
-]
+  ...new Set([...RULES, unexplained].flatMap(({ names }) => names)),
+].sort()

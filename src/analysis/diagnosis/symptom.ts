@@ -1,4 +1,3 @@
-import { saySpan } from '../../base/text/format-time.ts'
 import { type Micros, type SimTime, seconds } from '../../base/time.ts'
 import type {
   ClientRequest,
@@ -17,6 +16,7 @@ import { barredIn, barredPlace, isHeard, isProxyOfNobody } from './facts/reachab
 import { foundedAgain } from './facts/rebootstrap.ts'
 import { deafened, refusedChange, rejected } from './facts/rejected-requests.ts'
 import { strayed } from './facts/separate-cluster.ts'
+import { isOneOf } from './one-of.ts'
 
 /** What somebody on the spot would complain about now. */
 export type Symptom = Fact & { readonly machine: string } & (
@@ -182,7 +182,8 @@ function ofCluster(facts: RunFacts, lineage: string): readonly Symptom[] {
 /** The last thing that somebody asked of a member that is not there came to nothing. */
 function unanswered(facts: RunFacts, missing: Missing): readonly Of<'unanswered'>[] {
   const { machine, why } = missing
-  if (machine === undefined || !/^(?:off|stopped|paused|cut-off|removed)$/.test(why)) return []
+  if (machine === undefined || !isOneOf(why, 'off', 'stopped', 'paused', 'cut-off', 'removed'))
+    return []
   // Who ended by itself is complained about as such.
   if (lastOn(facts, machine)?.end?.isMeant === false) return []
   const failure = facts.failures.findLast(({ url }) => ownerOf(facts, url) === machine)
@@ -294,10 +295,6 @@ function refused(facts: RunFacts): readonly Of<'refused'>[] {
   })
 }
 
-/** A time as the lines about a trouble have it: `10 s`, `12.5 s`. */
-export const formatTime = (at: Micros): string =>
-  at < seconds(1000) ? `${Math.round(at / 100_000) / 10} s` : saySpan(at)
-
 /** The symptoms of these machines. */
 export const on = (
   symptoms: readonly Symptom[],
@@ -314,9 +311,18 @@ export const isRunning = (facts: RunFacts, machine: string): boolean =>
 
 /** Failures that an address or a token can explain. */
 export const isConnectivitySymptom = ({ kind }: Symptom): boolean =>
-  /^(?:ended|waits|apart|unheard|no-quorum|refused)$/.test(kind)
+  isOneOf(kind, 'ended', 'waits', 'apart', 'unheard', 'no-quorum', 'refused')
 
 type TimingSymptom = Extract<Symptom, { readonly kind: 'unsteady' | 'slow' }>
 
 export const timingSymptoms = (symptoms: readonly Symptom[]): readonly TimingSymptom[] =>
   symptoms.filter((one): one is TimingSymptom => one.kind === 'unsteady' || one.kind === 'slow')
+
+/** The symptoms of these machines that a failed bootstrap can explain: not those of a cluster that works. */
+export const bootSymptoms = (
+  symptoms: readonly Symptom[],
+  ...machines: readonly string[]
+): readonly Symptom[] =>
+  on(symptoms, ...machines).filter(
+    ({ kind }) => !isOneOf(kind, 'barred', 'refused', 'unheard', 'unsteady', 'slow'),
+  )

@@ -2,6 +2,7 @@ import { seconds } from '../../../base/time.ts'
 import type { Intervention } from '../../../world/runtime/action.ts'
 import type { Recorded, TraceEvent } from '../../../world/trace/event.ts'
 import { isEtcd } from '../../../world/trace/is-etcd.ts'
+import { isOneOf } from '../one-of.ts'
 import {
   type EventOf,
   endStart,
@@ -45,7 +46,7 @@ export const toRunFacts = (
 
 /** Reads and writes of keys mend nothing and break nothing. */
 export const isUse = (does: Intervention): boolean =>
-  /^(?:relay|hang-up|bug)$/.test(does.kind) ||
+  isOneOf(does.kind, 'relay', 'hang-up', 'bug') ||
   (does.kind === 'etcdctl' && !does.args.includes('member')) ||
   (does.kind === 'request' && does.url.includes('/v2/keys'))
 

@@ -57,3 +57,21 @@ export const urlsIn = (cluster: string): readonly string[] =>
 
 export const runningIn = ({ starts }: RunFacts, lineage: string): readonly Start[] =>
   starts.filter((start) => start.lineage === lineage && start.end === null)
+
+/** The machines on which an etcd has been started. */
+export const etcdMachines = ({ starts }: RunFacts): readonly string[] => [
+  ...new Set(starts.map(({ machine }) => machine)),
+]
+
+/** A machine, those whose events are in the evidence, and those that were blocked from dialling it. */
+export function involvedMachines(
+  { events }: RunFacts,
+  machine: string,
+  evidence: readonly number[],
+): readonly string[] {
+  const others = events.flatMap(({ seq, machine: own, event }) => {
+    const isCaller = event.kind === 'dial.barred' && event.to === machine
+    return own !== null && (isCaller || evidence.includes(seq)) ? [own] : []
+  })
+  return [machine, ...others]
+}

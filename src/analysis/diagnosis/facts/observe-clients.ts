@@ -1,4 +1,5 @@
 import { seconds } from '../../../base/time.ts'
+import { isOneOf } from '../one-of.ts'
 import type { FactsBuilder, Handler, MachineFact } from './builder.ts'
 import type { ClientRequest } from './facts.ts'
 
@@ -33,7 +34,7 @@ export const observeClient: {
     if (asked === undefined) return
     builder.pending.delete(id)
     builder.failures.push({ at, seq, id, url: asked.url })
-    if (/^(?:refused|dial-timeout|no-route)$/.test(failure))
+    if (isOneOf(failure, 'refused', 'dial-timeout', 'no-route'))
       refuse(builder, Object.assign(asked, { failure }))
   },
   'store.expired': expire,

@@ -266,3 +266,11 @@ export const userDataChange = (machine: string, find: string, put: string): Chan
   find,
   put,
 })
+
+/** Rebuilds the machines that the changes concern. */
+export const rebuildWith = (...changes: readonly Change[]): Fix => ({ kind: 'rebuild', changes })
+
+/** Heals the network and opens every firewall. */
+export const OPEN_FIREWALLS: Fix = inTurn([
+  [{ kind: 'heal' }, { kind: 'firewall', from: '*', to: '*', port: null, action: 'open' }],
+])

@@ -1,11 +1,14 @@
 import { seconds } from '../../../base/time.ts'
 import type { Intervention } from '../../../world/runtime/action.ts'
 import type { FailedCommand, RunFacts } from '../facts/facts.ts'
-import type { Finding } from '../finding.ts'
+import type { Finding } from '../rule.ts'
 import { type FixStep, type Flags, startAgain, stopEtcd } from './fix.ts'
 
 /** What is said of a command that was refused. */
-export type CommandFinding = Pick<Finding, 'name' | 'sentence' | 'remedy' | 'fixes'>
+export type CommandFinding = Pick<
+  Finding,
+  'name' | 'sentence' | 'remedy' | 'remedyParams' | 'problemKey' | 'fixes'
+>
 
 /** The same command with other words; the trial looks for its answer. */
 export const retyped = (

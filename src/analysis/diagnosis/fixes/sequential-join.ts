@@ -4,7 +4,7 @@ import type { MemberChange } from '../../../etcd/client/member-change.ts'
 import type { Listed, RunFacts, Start } from '../facts/facts.ts'
 import { addressOf, hasFormed, hostOf, membersOf, portOf } from '../facts/members.ts'
 import { isFound, isHidden } from '../facts/reachability.ts'
-import type { Finding } from '../finding.ts'
+import type { Finding } from '../rule.ts'
 import {
   clusterText,
   type FixStep,
@@ -85,11 +85,11 @@ export function joinFormed(
     ...updates.map(({ member, peerUrls }) => {
       return `"member update" the place of ${member} to ${peerUrls.join(',')}, then`
     }),
-    `stop ${names}, empty ${directory} (${places}), and start ${them} with --initial-cluster-state=existing and --initial-cluster=${clusterText(corrected, lineage, ...apart)}.`,
+    `${updates.length === 0 ? 'Stop' : 'stop'} ${names}, empty ${directory} (${places}), and start ${them} with --initial-cluster-state=existing and --initial-cluster=${clusterText(corrected, lineage, ...apart)}.`,
   ].join(' ')
   const others = sayNames(membersServing(facts, lineage))
   return {
-    remedy: `${text.replace(/^s/, 'S')} The cluster of ${others} keeps its keys.`,
+    remedy: `${text} The cluster of ${others} keeps its keys.`,
     fixes: [{ kind: 'now', moves }],
   }
 }

@@ -1,6 +1,6 @@
 import type { RunFacts, Start } from '../facts/facts.ts'
 import { addressOf } from '../facts/members.ts'
-import type { Finding } from '../finding.ts'
+import type { Finding } from '../rule.ts'
 import { clusterText, inTurn, startAgain, withFlags } from './fix.ts'
 
 /** Starts the etcd of a machine that is on the list and has never come, as another member was started. */
@@ -22,7 +22,10 @@ export function startNewcomer(
     'advertise-client-urls': `http://${host}:2379`,
   }
   return {
-    remedy: `Start an etcd on ${machine} that listens on exactly ${url}, with --initial-cluster-state=existing. Another address: "member update", afterwards.`,
+    remedy: `${formatStartAdvice(machine, url)} Another address: "member update", afterwards.`,
     fixes: pattern.kind === 'start' ? [inTurn([[withFlags({ ...pattern, machine }, flags)]])] : [],
   }
 }
+
+export const formatStartAdvice = (machine: string, url: string): string =>
+  `Start an etcd on ${machine} that listens on exactly ${url}, with --initial-cluster-state=existing.`

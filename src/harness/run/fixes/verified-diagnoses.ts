@@ -6,8 +6,10 @@ import {
 import { explain, findIncidents, keyOf } from '../../../analysis/diagnosis/engine.ts'
 import { createFactsBuilder } from '../../../analysis/diagnosis/facts/builder.ts'
 import { observe, toRunFacts } from '../../../analysis/diagnosis/facts/collect.ts'
-import type { Explained } from '../../../analysis/diagnosis/finding.ts'
+import { isOneOf } from '../../../analysis/diagnosis/one-of.ts'
+import type { Cause, Explained } from '../../../analysis/diagnosis/ranking.ts'
 import type { Symptom } from '../../../analysis/diagnosis/symptom.ts'
+import { uncapitalize } from '../../../analysis/diagnosis/text.ts'
 import { seconds } from '../../../base/time.ts'
 import { createDiagnosisContext } from '../diagnosis-context.ts'
 import type { Simulation } from '../simulation.ts'
@@ -117,10 +119,13 @@ function orAlternative(simulation: Simulation, tried: VerifiedCause): VerifiedCa
   const { cause: own, follows, alternatives } = tried.one
   for (const alternative of alternatives.slice(0, MAX_ALTERNATIVES)) {
     const verification = verifyFixes(simulation, { cause: alternative, follows })
-    if (!/^works/.test(verification.kind)) continue
-    const later = own.remedy.replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase())
+    if (!isOneOf(verification.kind, 'works', 'works-from-the-start')) continue
+    const later = uncapitalize(own.remedy)
     const remedy = `${alternative.remedy} For good, once the keys are saved: ${later}`
-    const cause = tried.verification.kind === 'loses-keys' ? { ...own, remedy } : alternative
+    const cause =
+      tried.verification.kind === 'loses-keys'
+        ? { ...own, remedy, mentionsBackup: true }
+        : alternative
     return { one: { cause, follows, alternatives: [] }, verification }
   }
   return tried
@@ -138,17 +143,17 @@ function toVerifiedDiagnosis({ cause, follows }: Explained, verification: Verifi
   const reported = toDiagnosis({ cause, follows, until: null })
   return {
     ...reported,
-    remedy: warned(reported.remedy, verification),
+    remedy: warned(cause, verification),
     follows: formatEffects(follows, cause.at),
     tried: formatVerification(verification, follows),
   }
 }
 
 /** What does not help is not called a cure, and what costs keys is not called one without a word of warning. */
-function warned(remedy: string, { kind }: Verification): string {
+function warned({ remedy, mentionsBackup = false }: Cause, { kind }: Verification): string {
   if (kind === 'fails') return `Not enough by itself: ${remedy}`
-  const isTold = /copy|backup|save/i.test(remedy)
-  return kind === 'loses-keys' && !isTold
+
+  return kind === 'loses-keys' && !mentionsBackup
     ? `Save the keys first, as this begins without them. ${remedy}`
     : remedy
 }

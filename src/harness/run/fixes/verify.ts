@@ -1,7 +1,9 @@
 import { newcomerIn } from '../../../analysis/diagnosis/facts/rejected-requests.ts'
-import type { Explained } from '../../../analysis/diagnosis/finding.ts'
 import type { Fix, FixStep } from '../../../analysis/diagnosis/fixes/fix.ts'
-import { formatTime, type Symptom } from '../../../analysis/diagnosis/symptom.ts'
+import { isOneOf } from '../../../analysis/diagnosis/one-of.ts'
+import type { Explained } from '../../../analysis/diagnosis/ranking.ts'
+import type { Symptom } from '../../../analysis/diagnosis/symptom.ts'
+import { formatTime } from '../../../analysis/diagnosis/text.ts'
 import { type Micros, ms, type SimTime, seconds } from '../../../base/time.ts'
 import { classifyUserData } from '../../../machine/cloudinit/user-data.ts'
 import type { Intervention } from '../../../world/runtime/action.ts'
@@ -95,7 +97,9 @@ function probesFor(
     const { id, status, body } = one.asked
     return [{ id, body: status === null ? null : body }]
   })
-  const affected = follows.filter(({ kind }) => !/^(?:refused|rejected|short-lived)$/.test(kind))
+  const affected = follows.filter(
+    ({ kind }) => !isOneOf(kind, 'refused', 'rejected', 'short-lived'),
+  )
   const machines = new Set(affected.map((one) => (one.machine === '' ? machine : one.machine)))
   return [
     ...newcomers,
@@ -186,7 +190,7 @@ function verifyByRebuilding(
     isSameWorld && changes.every((change) => change.kind !== 'flags' || change.from === 0)
   if (isOfAll) {
     const rebuilt = verifyOnFork(simulation, moves, probes())
-    if (/^(?:works|loses-keys|waits)$/.test(rebuilt.kind)) return rebuilt
+    if (isOneOf(rebuilt.kind, 'works', 'loses-keys', 'waits')) return rebuilt
   }
   const again = Simulation.start(other, options)
   const { kind } = again.runUntil(scenario.endsAt, { maxEvents: MAX_EVENTS })

@@ -1,9 +1,10 @@
 import { sayNames } from '../../../../base/text/name-list.ts'
 import type { RunFacts, Start } from '../../facts/facts.ts'
 import { hostOf, isLoopback, mainLineage, placeOf, urlsIn } from '../../facts/members.ts'
-import type { Finding, Suspect } from '../../finding.ts'
 import { foundTogether } from '../../fixes/fix.ts'
 import { joinFormed } from '../../fixes/sequential-join.ts'
+import { isOneOf } from '../../one-of.ts'
+import type { DiagnosisRule, Finding } from '../../rule.ts'
 import type { Symptom } from '../../symptom.ts'
 
 /** Whether the list of one founder has the machine of another one, at whatever port and with whatever scheme. */
@@ -17,26 +18,29 @@ const isNamedBy = (one: Start, other: Start): boolean =>
   )
 
 /** Founders that name each other and do not agree on the whole list or on `--initial-cluster-token`. */
-export const bootstrapMismatch: Suspect = (facts, symptoms) => {
-  const founders = facts.starts.filter(
-    ({ founded, end, config }) =>
-      founded && end === null && config.discovery === '' && !config.peerUrls.every(isLoopback),
-  )
-  const reported = new Set<Start>()
-  return founders.flatMap((first): readonly Finding[] => {
-    if (reported.has(first)) return []
-    const all = founders.filter(
-      (one) => one === first || (isNamedBy(one, first) && isNamedBy(first, one)),
+export const bootstrapMismatch: DiagnosisRule = {
+  names: ['founders-disagree'],
+  detect(facts, symptoms) {
+    const founders = facts.starts.filter(
+      ({ founded, end, config }) =>
+        founded && end === null && config.discovery === '' && !config.peerUrls.every(isLoopback),
     )
-    const lineages = [...new Set(all.map(({ lineage }) => lineage))]
-    const groups = lineages
-      .map((lineage) => all.filter((one) => one.lineage === lineage))
-      .sort((a, b) => b.length - a.length)
-    const [most, least] = [groups[0]?.[0], groups.at(-1)?.[0]]
-    if (lineages.length < 2 || most === undefined || least === undefined) return []
-    for (const one of all) reported.add(one)
-    return [disagreement(facts, symptoms, { all, most, least })]
-  })
+    const reported = new Set<Start>()
+    return founders.flatMap((first): readonly Finding[] => {
+      if (reported.has(first)) return []
+      const all = founders.filter(
+        (one) => one === first || (isNamedBy(one, first) && isNamedBy(first, one)),
+      )
+      const lineages = [...new Set(all.map(({ lineage }) => lineage))]
+      const groups = lineages
+        .map((lineage) => all.filter((one) => one.lineage === lineage))
+        .sort((a, b) => b.length - a.length)
+      const [most, least] = [groups[0]?.[0], groups.at(-1)?.[0]]
+      if (lineages.length < 2 || most === undefined || least === undefined) return []
+      for (const one of all) reported.add(one)
+      return [disagreement(facts, symptoms, { all, most, least })]
+    })
+  },
 }
 
 interface Founders {
@@ -61,11 +65,12 @@ function disagreement(facts: RunFacts, symptoms: readonly Symptom[], founders: F
         ? `${names} were started with the same members and different --initial-cluster-token: their clusters have different ids, and each drops what the other sends.`
         : `${names} were started with different lists, so that they have founded ${lineages.size} clusters in place of one: --initial-cluster ${formatDifference(founders)}.`,
     ...uniting(facts, all),
+    remedyParams: all.map(({ lineage }) => lineage),
     explains: symptoms.filter(
       (one) =>
         // A call that is refused has a reason of its own.
         (all.some(({ machine }) => machine === one.machine) &&
-          !/^(?:refused|rejected|unanswered)$/.test(one.kind)) ||
+          !isOneOf(one.kind, 'refused', 'rejected', 'unanswered')) ||
         ('lineage' in one && lineages.has(one.lineage)),
     ),
     isProven: true,
@@ -93,11 +98,12 @@ function formatDifference({ all, most, least }: Founders): string {
   const ownersOf = ({ config }: Start): string =>
     sayNames(all.filter((one) => one.config.cluster === config.cluster).map((one) => one.machine))
   const sides = [
-    [ownersOf(most), only(here, there)],
-    [ownersOf(least), only(there, here)],
+    { owners: ownersOf(most), pairs: only(here, there) },
+    { owners: ownersOf(least), pairs: only(there, here) },
   ]
   return sides
-    .map(([owners, pairs]) => `of ${owners} ${pairs === '' ? 'has not' : `has ${pairs}`}`)
-    .sort((a, b) => Number(a.endsWith(' has not')) - Number(b.endsWith(' has not')))
+    .sort((a, b) => Number(a.pairs === '') - Number(b.pairs === ''))
+    .map(({ owners, pairs }) => `of ${owners} ${pairs === '' ? 'has not' : `has ${pairs}`}`)
+
     .join(', that ')
 }

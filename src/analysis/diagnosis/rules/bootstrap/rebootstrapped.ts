@@ -2,19 +2,23 @@ import { sayNames } from '../../../../base/text/name-list.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { membersOf } from '../../facts/members.ts'
 import { type FoundedAgain, foundedAgain } from '../../facts/rebootstrap.ts'
-import type { Finding, Suspect } from '../../finding.ts'
 import { rejoinEmpty } from '../../fixes/fix.ts'
 import { beginWithOne } from '../../fixes/sequential-join.ts'
-import { formatTime, type Symptom } from '../../symptom.ts'
+import type { DiagnosisRule, Finding } from '../../rule.ts'
+import type { Symptom } from '../../symptom.ts'
+import { formatTime } from '../../text.ts'
 
 /** A member without its disk founds the cluster that it was in once more, and keeps no promise. */
-export const rebootstrapped: Suspect = (facts, symptoms) => {
-  const all = foundedAgain(facts).toSorted((a, b) => (a.start.machine < b.start.machine ? -1 : 1))
-  const lineages = new Set(all.map(({ start }) => start.lineage))
-  return [...lineages].flatMap((lineage) => {
-    const own = all.filter(({ start }) => start.lineage === lineage)
-    return own[0] === undefined ? [] : [findingOf(facts, symptoms, own[0], own)]
-  })
+export const rebootstrapped: DiagnosisRule = {
+  names: ['founded-twice'],
+  detect(facts, symptoms) {
+    const all = foundedAgain(facts).toSorted((a, b) => (a.start.machine < b.start.machine ? -1 : 1))
+    const lineages = new Set(all.map(({ start }) => start.lineage))
+    return [...lineages].flatMap((lineage) => {
+      const own = all.filter(({ start }) => start.lineage === lineage)
+      return own[0] === undefined ? [] : [findingOf(facts, symptoms, own[0], own)]
+    })
+  },
 }
 
 function findingOf(
@@ -52,6 +56,7 @@ function findingOf(
     return {
       ...common,
       sentence,
+      remedyParams: [witness.machine, running.length],
       remedy: `Two histories exist now; ${witness.machine} has the old one. ${remedy}`,
       explains,
       fixes,
@@ -61,6 +66,7 @@ function findingOf(
   return {
     ...common,
     sentence,
+    remedyParams: [isListed, start.config.dataDir],
     remedy: `A member without its disk is a new member: ${isListed ? `"member remove" ${machine}, "member add" it again,` : `"member add" ${machine},`} empty its data directory (${start.config.dataDir}), and start it with --initial-cluster-state=existing.`,
     explains,
     fixes: [rejoinEmpty(facts, lineage, start, isListed ? 'as-itself' : 'not-at-all')],

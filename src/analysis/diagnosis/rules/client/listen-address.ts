@@ -1,8 +1,8 @@
 import type { ClientRequest } from '../../facts/facts.ts'
 import { isLoopback, placeOf, portOf, runningOn } from '../../facts/members.ts'
 import { isHidden } from '../../facts/reachability.ts'
-import type { Finding, Suspect } from '../../finding.ts'
 import { clientFlags, type Flags, inTurn, startAgain, stopEtcd } from '../../fixes/fix.ts'
+import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /** A call that an etcd refuses which listens on the port that was called, on other addresses. */
 interface Unheard {
@@ -14,11 +14,11 @@ interface Unheard {
   readonly flags: Flags
 }
 
-type Description = Pick<Finding, 'name' | 'sentence' | 'remedy'>
+type Description = Pick<Finding, 'name' | 'sentence' | 'remedy' | 'remedyParams'>
 
 /** @param tell What is said of a call; undefined for what is no such trouble. */
 const unheardCalls =
-  (describe: (call: Unheard) => Description | undefined): Suspect =>
+  (describe: (call: Unheard) => Description | undefined): DiagnosisRule['detect'] =>
   (facts, symptoms) =>
     symptoms.flatMap((symptom): readonly Finding[] => {
       if (symptom.kind !== 'refused' || symptom.asked.failure !== 'refused') return []
@@ -36,22 +36,30 @@ const unheardCalls =
     })
 
 /** A client outside calls an etcd that hears its own machine only. */
-export const listensToItself = unheardCalls(({ machine, asked, places, flags }) => {
-  if (!places.some(isHidden) || asked.via === machine) return undefined
-  const written = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`)
-  return {
-    name: 'listens-to-itself',
-    sentence: `The etcd of ${machine} listens on ${places.join(', ')}: it can only be reached from ${machine} itself, not from ${asked.via}.`,
-    remedy: `Start it with ${written.join(' and ')}.`,
-  }
-})
+export const listensToItself: DiagnosisRule = {
+  names: ['listens-to-itself'],
+  detect: unheardCalls(({ machine, asked, places, flags }) => {
+    if (!places.some(isHidden) || asked.via === machine) return undefined
+    const written = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`)
+    return {
+      name: 'listens-to-itself',
+      sentence: `The etcd of ${machine} listens on ${places.join(', ')}: it can only be reached from ${machine} itself, not from ${asked.via}.`,
+      remedyParams: [flags],
+      remedy: `Start it with ${written.join(' and ')}.`,
+    }
+  }),
+}
 
 /** A program on the machine itself, such as fleet, calls an etcd that listens on another address only. */
-export const listensElsewhere = unheardCalls(({ machine, asked, places, flags }) => {
-  if (!isLoopback(asked.url)) return undefined
-  return {
-    name: 'listens-elsewhere',
-    sentence: `The etcd of ${machine} listens for clients on ${places.join(', ')} only: whoever calls ${placeOf(asked.url)} on ${machine} itself, as fleet and etcdctl do, is refused.`,
-    remedy: `Let it listen on all addresses: listen-client-urls=${flags['listen-client-urls']}.`,
-  }
-})
+export const listensElsewhere: DiagnosisRule = {
+  names: ['listens-elsewhere'],
+  detect: unheardCalls(({ machine, asked, places, flags }) => {
+    if (!isLoopback(asked.url)) return undefined
+    return {
+      name: 'listens-elsewhere',
+      sentence: `The etcd of ${machine} listens for clients on ${places.join(', ')} only: whoever calls ${placeOf(asked.url)} on ${machine} itself, as fleet and etcdctl do, is refused.`,
+      remedyParams: [flags],
+      remedy: `Let it listen on all addresses: listen-client-urls=${flags['listen-client-urls']}.`,
+    }
+  }),
+}

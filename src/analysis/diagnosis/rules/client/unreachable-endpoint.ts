@@ -1,52 +1,55 @@
 import { ownerOf, placeOf, portOf, runningOn } from '../../facts/members.ts'
 import { barredPlace } from '../../facts/reachability.ts'
-import type { Finding, Suspect } from '../../finding.ts'
-import { inTurn } from '../../fixes/fix.ts'
+import { OPEN_FIREWALLS } from '../../fixes/fix.ts'
+import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /** A client calls where no packet of its own arrives, or where nobody has started an etcd. */
-export const unreachableEndpoint: Suspect = (facts, symptoms) =>
-  symptoms.flatMap((symptom): readonly Finding[] => {
-    if (symptom.kind !== 'refused' || symptom.asked.status !== null) return []
-    const { machine, asked, at, seq } = symptom
-    const place = barredPlace(facts, asked) ?? placeOf(asked.url)
-    const barred = facts.barred.get(asked.via)?.get(place)
-    const owner = ownerOf(facts, place) ?? machine
-    const start = runningOn(facts, machine)
-    const isForClients = start?.config.clientListen.some((one) => portOf(one) === portOf(place))
-    // What keeps members from each other is told of them, not of whoever looks into it.
-    if (barred !== undefined && isForClients !== true) return []
-    const common = { machine, at, seq, explains: [symptom], isProven: true }
-    if (barred?.why === 'firewall') {
-      const open = { kind: 'firewall', from: '*', to: '*', port: null, action: 'open' } as const
+export const unreachableEndpoint: DiagnosisRule = {
+  names: ['firewall', 'wrong-port', 'not-running'],
+  detect: (facts, symptoms) =>
+    symptoms.flatMap((symptom): readonly Finding[] => {
+      if (symptom.kind !== 'refused' || symptom.asked.status !== null) return []
+      const { machine, asked, at, seq } = symptom
+      const place = barredPlace(facts, asked) ?? placeOf(asked.url)
+      const barred = facts.barred.get(asked.via)?.get(place)
+      const owner = ownerOf(facts, place) ?? machine
+      const start = runningOn(facts, machine)
+      const isForClients = start?.config.clientListen.some((one) => portOf(one) === portOf(place))
+      // What keeps members from each other is told of them, not of whoever looks into it.
+      if (barred !== undefined && isForClients !== true) return []
+      const common = { machine, at, seq, explains: [symptom], isProven: true }
+      if (barred?.why === 'firewall') {
+        return [
+          {
+            ...common,
+            name: 'firewall',
+            sentence: `A firewall keeps ${asked.via} from ${place}, where ${owner} listens for clients.`,
+            remedyParams: [portOf(place), owner],
+            remedy: `Open port ${portOf(place)} of ${owner} for its clients.`,
+            fixes: [OPEN_FIREWALLS],
+          },
+        ]
+      }
+      if (barred !== undefined) {
+        return [
+          {
+            ...common,
+            name: 'wrong-port',
+            sentence: `${place} is a private address of another region: ${asked.via} has no way there.`,
+            remedy: `Call ${machine} by its public address, and let it listen and advertise there.`,
+            fixes: [],
+          },
+        ]
+      }
+      if (facts.starts.some((start) => start.machine === machine)) return []
       return [
         {
           ...common,
-          name: 'firewall',
-          sentence: `A firewall keeps ${asked.via} from ${place}, where ${owner} listens for clients.`,
-          remedy: `Open port ${portOf(place)} of ${owner} for its clients.`,
-          fixes: [inTurn([[{ kind: 'heal' }, open]])],
-        },
-      ]
-    }
-    if (barred !== undefined) {
-      return [
-        {
-          ...common,
-          name: 'wrong-port',
-          sentence: `${place} is a private address of another region: ${asked.via} has no way there.`,
-          remedy: `Call ${machine} by its public address, and let it listen and advertise there.`,
+          name: 'not-running',
+          sentence: `"${asked.id}" calls ${machine}, and no etcd has ever been started there.`,
+          remedy: `Start one there, or call a machine that has one. A unit is only started at boot when it is enabled.`,
           fixes: [],
         },
       ]
-    }
-    if (facts.starts.some((start) => start.machine === machine)) return []
-    return [
-      {
-        ...common,
-        name: 'not-running',
-        sentence: `"${asked.id}" calls ${machine}, and no etcd has ever been started there.`,
-        remedy: `Start one there, or call a machine that has one. A unit is only started at boot when it is enabled.`,
-        fixes: [],
-      },
-    ]
-  })
+    }),
+}

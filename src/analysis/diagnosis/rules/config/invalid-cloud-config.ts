@@ -1,12 +1,33 @@
 import type { ConfigFlawed, ConfigRejected } from '../../../../machine/cloudinit/event.ts'
-import type { Recorded } from '../../../../world/trace/event.ts'
-import type { Diagnoser, KnownProblem } from '../../discovery/diagnosis.ts'
-import { oncePerMachine } from '../../discovery/once-per-machine.ts'
+import type { RunFacts } from '../../facts/facts.ts'
+import { rebuildWith } from '../../fixes/fix.ts'
+import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
+import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
 /** A machine's user-data could not be parsed, or a part of it was silently left out. */
-export const invalidCloudConfig: Diagnoser = {
-  name: 'invalid-cloud-config',
-  find: (events) => oncePerMachine(events.flatMap(diagnose)),
+export const invalidCloudConfig: DiagnosisRule = {
+  names: ['invalid-cloud-config'],
+  hasNotes: true,
+  detect(facts, symptoms) {
+    const problems = facts.events.flatMap(({ machine, seq, event }) => {
+      const isInvalid =
+        event.kind === 'config.rejected' ||
+        (event.kind === 'config.flawed' && LEFT_OUT.has(event.code))
+      return isInvalid && machine !== null ? [{ machine, seq, event }] : []
+    })
+    return oncePerMachine(problems).map(({ machine, seq, event }) => ({
+      name: 'invalid-cloud-config',
+      machine,
+      ...fromEvidence(facts, [seq]),
+      ...(event.kind === 'config.rejected'
+        ? describeRejected(facts, machine, event)
+        : partlyLeftOut(machine, event)),
+      explains: explainedBy(facts, machine, event, symptoms),
+      isNote: true,
+      isProven: true,
+      fixes: [rebuildWith({ kind: 'autofix', machine })],
+    }))
+  },
 }
 
 /** Flaws that leave a part of the document out; the others are applied as they stand. */
@@ -18,33 +39,48 @@ const LEFT_OUT: ReadonlySet<string> = new Set([
   'BUTANE_EMPTY_SECTION',
 ])
 
-function diagnose({ machine, seq, event }: Recorded): readonly KnownProblem[] {
-  if (machine === null) return []
-  if (event.kind === 'config.rejected') return [rejected(machine, seq, event)]
-  if (event.kind === 'config.flawed' && LEFT_OUT.has(event.code)) {
-    return [partlyLeftOut(machine, seq, event)]
-  }
-  return []
+function explainedBy(
+  { flaws }: RunFacts,
+  machine: string,
+  event: ConfigRejected | ConfigFlawed,
+  symptoms: readonly Symptom[],
+): readonly Symptom[] {
+  // Settings for the other etcd version are unknown keys too, but have their own diagnosis.
+  if (flaws.some((one) => one.machine === machine && one.code.endsWith('_OTHER_ETCD'))) return []
+  // An ignored setting does not prevent a unit from starting.
+  const isSetting = event.kind === 'config.flawed' && /under "coreos: (?!units)/.test(event.message)
+  return bootSymptoms(symptoms, machine).filter(({ kind }) => kind !== 'not-started' || !isSetting)
 }
 
-function rejected(machine: string, seq: number, event: ConfigRejected): KnownProblem {
+type Description = Pick<Finding, 'sentence' | 'remedy' | 'remedyParams'>
+
+/** Prefers the validator's message, because the parser's own line and message are often misleading. */
+function describeRejected(
+  { mistakeIn }: RunFacts,
+  machine: string,
+  event: ConfigRejected,
+): Description {
+  const issue = mistakeIn(machine)
+  if (issue !== undefined) {
+    return {
+      sentence: `The user-data of ${machine} is not valid, so nothing of it was applied, and etcd was never started. Line ${issue.line}: ${issue.what}`,
+      remedy: `${issue.remedy} Then boot ${machine} again.`,
+      remedyParams: [issue.line],
+    }
+  }
   const place = event.line === 0 ? '' : `line ${event.line}: `
   return {
-    name: 'invalid-cloud-config',
-    machine,
     sentence: `The user-data of ${machine} is not valid (${place}${event.message}), so nothing of it was applied: etcd was never configured and its unit never started.`,
     remedy: `Correct ${event.line === 0 ? 'the file' : `line ${event.line}`} and boot ${machine} again; on the machine "journalctl _EXE=/usr/bin/coreos-cloudinit" tells the same.`,
-    evidence: [seq],
+    remedyParams: [event.line],
   }
 }
 
-function partlyLeftOut(machine: string, seq: number, event: ConfigFlawed): KnownProblem {
+function partlyLeftOut(machine: string, event: ConfigFlawed): Description {
   return {
-    name: 'invalid-cloud-config',
-    machine,
     sentence: `The user-data of ${machine} was applied, but not all of it. Line ${event.line}: ${event.message}`,
     remedy: `${event.remedy} Then ${again(machine, event.code)}; its journal says nothing of it, "etcdsim validate" does.`,
-    evidence: [seq],
+    remedyParams: [event.code, event.line],
   }
 }
 

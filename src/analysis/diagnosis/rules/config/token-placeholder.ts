@@ -1,11 +1,14 @@
 import type { Recorded } from '../../../../world/trace/event.ts'
-import type { Diagnoser, KnownProblem } from '../../discovery/diagnosis.ts'
-import { oncePerMachine } from '../../discovery/once-per-machine.ts'
+import type { RunFacts } from '../../facts/facts.ts'
+import { FRESH_TOKEN, rebuildWith, userDataChange } from '../../fixes/fix.ts'
+import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
+import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
 /** The discovery URL in a machine's user-data still holds the placeholder of the document. */
-export const tokenPlaceholder: Diagnoser = {
-  name: 'token-placeholder',
-  find: (events) => oncePerMachine(events.flatMap(diagnose)),
+export const tokenPlaceholder: DiagnosisRule = {
+  names: ['token-placeholder'],
+  detect: (facts, symptoms) =>
+    oncePerMachine(facts.events.flatMap((one) => diagnose(facts, symptoms, one))),
 }
 
 /** What the user-data are, by the code of the flaw. */
@@ -14,7 +17,11 @@ const DOCUMENTS: ReadonlyMap<string, string> = new Map([
   ['BUTANE_TOKEN_PLACEHOLDER', 'Butane document'],
 ])
 
-function diagnose({ machine, seq, event }: Recorded): readonly KnownProblem[] {
+function diagnose(
+  facts: RunFacts,
+  symptoms: readonly Symptom[],
+  { machine, seq, event }: Recorded,
+): readonly Finding[] {
   if (event.kind !== 'config.flawed' || machine === null) return []
   const document = DOCUMENTS.get(event.code)
   if (document === undefined) return []
@@ -25,7 +32,10 @@ function diagnose({ machine, seq, event }: Recorded): readonly KnownProblem[] {
       sentence: `Line ${event.line} of ${machine}'s ${document} has no token, only the place for one: the discovery service knows nothing of it and answers 404.`,
       remedy:
         'Ask for a token ("curl https://discovery.etcd.io/new") and write it there, the same for every machine of the cluster.',
-      evidence: [seq],
+      ...fromEvidence(facts, [seq]),
+      explains: bootSymptoms(symptoms, machine),
+      isProven: true,
+      fixes: [rebuildWith(userDataChange(machine, '<token>', FRESH_TOKEN))],
     },
   ]
 }

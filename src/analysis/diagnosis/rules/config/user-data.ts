@@ -1,7 +1,8 @@
 import type { RunFacts } from '../../facts/facts.ts'
 import { lastOn } from '../../facts/members.ts'
-import type { Finding, Suspect } from '../../finding.ts'
 import { type Fix, FRESH_TOKEN } from '../../fixes/fix.ts'
+import { isOneOf } from '../../one-of.ts'
+import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { on, type Symptom } from '../../symptom.ts'
 
 /** Flaws that keep etcd from what it was to do, the most decisive first. */
@@ -21,42 +22,48 @@ const namesIn = (text: string): readonly string[] =>
   [...text.matchAll(/--[a-z][a-z-]+|ETCD_\w+|"([^"]{4,})"/g)].map(([all, quoted]) => quoted ?? all)
 
 /** What `validate` knows of a document whose etcd has trouble: of several flaws the one that matters. */
-export const flawedDocument: Suspect = (facts, symptoms) => {
-  const machines = new Set(facts.flaws.map(({ machine }) => machine))
-  return [...machines].flatMap((machine): readonly Finding[] => {
-    const affected = on(symptoms, machine).filter(({ kind }) =>
-      /^(?:ended|not-started|waits|apart|unheard)$/.test(kind),
-    )
-    const [first] = affected
-    if (first === undefined) return symptoms.length === 0 ? unread(facts, machine) : []
-    const words = wordsOf(facts, first)
-    const isNamed = ({ message }: Flaw): boolean =>
-      namesIn(message).some((name) => words.includes(name))
-    const rankOf = ({ code }: Flaw): number => DECISIVE.findIndex((end) => code.endsWith(`_${end}`))
-    const own = facts.flaws.filter((one) => one.machine === machine)
-    const [flaw] = own
-      .filter((one) => rankOf(one) >= 0)
-      .filter((one) => fits(one, first))
-      .sort((a, b) => Number(isNamed(b)) - Number(isNamed(a)) || rankOf(a) - rankOf(b))
-    if (flaw === undefined) return []
-    const { at, seq, line, message, remedy } = flaw
-    return [
-      {
-        name: 'flawed-document',
-        machine,
-        at,
-        seq,
-        sentence: `Line ${line} of ${machine}'s user-data: ${message}`,
-        remedy: `${remedy} Then make ${machine} anew.`,
-        explains: affected,
-        isProven: true,
-        fixes: fixesForFlaws(
-          own.filter(({ code }) => code === flaw.code),
-          facts,
-        ),
-      },
-    ]
-  })
+export const flawedDocument: DiagnosisRule = {
+  names: ['flawed-document'],
+  hasNotes: true,
+  detect(facts, symptoms) {
+    const machines = new Set(facts.flaws.map(({ machine }) => machine))
+    return [...machines].flatMap((machine): readonly Finding[] => {
+      const affected = on(symptoms, machine).filter(({ kind }) =>
+        isOneOf(kind, 'ended', 'not-started', 'waits', 'apart', 'unheard'),
+      )
+      const [first] = affected
+      if (first === undefined) return symptoms.length === 0 ? unread(facts, machine) : []
+      const words = wordsOf(facts, first)
+      const isNamed = ({ message }: Flaw): boolean =>
+        namesIn(message).some((name) => words.includes(name))
+      const rankOf = ({ code }: Flaw): number =>
+        DECISIVE.findIndex((end) => code.endsWith(`_${end}`))
+      const own = facts.flaws.filter((one) => one.machine === machine)
+      const [flaw] = own
+        .filter((one) => rankOf(one) >= 0)
+        .filter((one) => fits(one, first))
+        .sort((a, b) => Number(isNamed(b)) - Number(isNamed(a)) || rankOf(a) - rankOf(b))
+      if (flaw === undefined) return []
+      const { at, seq, line, message, remedy } = flaw
+      return [
+        {
+          name: 'flawed-document',
+          machine,
+          at,
+          seq,
+          sentence: `Line ${line} of ${machine}'s user-data: ${message}`,
+          remedyParams: [flaw.code, line],
+          remedy: `${remedy} Then make ${machine} anew.`,
+          explains: affected,
+          isProven: true,
+          fixes: fixesForFlaws(
+            own.filter(({ code }) => code === flaw.code),
+            facts,
+          ),
+        },
+      ]
+    })
+  },
 }
 
 /** Settings that no etcd reads are worth a word although a machine alone misses nobody. */
@@ -67,7 +74,15 @@ function unread(facts: RunFacts, machine: string): readonly Finding[] {
   if (flaw === undefined || lastOn(facts, machine)?.config.discovery !== '') return []
   const { at, seq, line, message, remedy } = flaw
   const sentence = `Line ${line} of ${machine}'s user-data: ${message}`
-  const common = { name: 'flawed-document', machine, at, seq, sentence, remedy }
+  const common = {
+    name: 'flawed-document',
+    machine,
+    at,
+    seq,
+    sentence,
+    remedy,
+    remedyParams: ['unread', flaw.code, line],
+  }
   return [{ ...common, explains: [], isNote: true, fixes: [] }]
 }
 
@@ -275,44 +290,59 @@ const PATTERNS: readonly ErrorPattern[] = [
 ]
 
 /** What systemd itself says when a unit cannot be started. */
-export const failedUnit: Suspect = ({ unitErrors, standIns }, symptoms) =>
-  symptoms.flatMap((symptom): readonly Finding[] => {
-    if (symptom.kind !== 'not-started') return []
-    const { machine, at, seq } = symptom
-    const common = { machine, at, seq, explains: [symptom], isProven: true }
-    const texts = (unitErrors.get(machine) ?? []).map(({ text }) => text)
-    for (const known of PATTERNS) {
-      const match = texts.map((text) => known.words.exec(text)).find((one) => one !== null)
-      if (match == null) continue
-      const other = texts
-        .map((text) => /^(\S+): Failed with result/.exec(text)?.[1])
-        .find((unit) => unit !== undefined && unit !== match[1])
-      const found = [match[0], match[1] ?? '', '', ...(other === undefined ? [] : [other])]
-      const [find, put] = known.change?.(found) ?? []
-      const fixes: readonly Fix[] =
-        find === undefined || put === undefined
-          ? []
-          : [{ kind: 'rebuild', changes: [{ kind: 'user-data', machine, find, put }] }]
-      const { name } = known
+export const failedUnit: DiagnosisRule = {
+  names: [
+    'required-unit-failed',
+    'config-not-applied',
+    'command-before-failed',
+    'missing-file',
+    'missing-program',
+    'unknown-specifier',
+    'not-simulated',
+  ],
+  detect: ({ unitErrors, standIns }, symptoms) =>
+    symptoms.flatMap((symptom): readonly Finding[] => {
+      if (symptom.kind !== 'not-started') return []
+      const { machine, at, seq } = symptom
+      const common = { machine, at, seq, explains: [symptom], isProven: true }
+      const texts = (unitErrors.get(machine) ?? []).map(({ text }) => text)
+      for (const known of PATTERNS) {
+        const match = texts.map((text) => known.words.exec(text)).find((one) => one !== null)
+        if (match == null) continue
+        const other = texts
+          .map((text) => /^(\S+): Failed with result/.exec(text)?.[1])
+          .find((unit) => unit !== undefined && unit !== match[1])
+        const found = [match[0], match[1] ?? '', '', ...(other === undefined ? [] : [other])]
+        const [find, put] = known.change?.(found) ?? []
+        const fixes: readonly Fix[] =
+          find === undefined || put === undefined
+            ? []
+            : [{ kind: 'rebuild', changes: [{ kind: 'user-data', machine, find, put }] }]
+        const { name } = known
+        return [
+          {
+            ...common,
+            name,
+            sentence: known.sentence(machine, found),
+            remedyParams: [
+              PATTERNS.indexOf(known),
+              known.name === 'unknown-specifier' ? [] : found.slice(1),
+            ],
+            remedy: known.remedy(found),
+            fixes,
+          },
+        ]
+      }
+      const standIn = standIns.get(machine)
+      if (standIn === undefined) return []
       return [
         {
           ...common,
-          name,
-          sentence: known.sentence(machine, found),
-          remedy: known.remedy(found),
-          fixes,
+          name: 'not-simulated',
+          sentence: `${standIn.unit} of ${machine} starts ${standIn.program}, a program that etcdsim does not play: a real machine may well run it.`,
+          remedy: 'Start etcd from the unit as the examples do, or leave the unit out.',
+          fixes: [],
         },
       ]
-    }
-    const standIn = standIns.get(machine)
-    if (standIn === undefined) return []
-    return [
-      {
-        ...common,
-        name: 'not-simulated',
-        sentence: `${standIn.unit} of ${machine} starts ${standIn.program}, a program that etcdsim does not play: a real machine may well run it.`,
-        remedy: 'Start etcd from the unit as the examples do, or leave the unit out.',
-        fixes: [],
-      },
-    ]
-  })
+    }),
+}

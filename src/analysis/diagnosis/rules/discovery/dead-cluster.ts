@@ -1,14 +1,19 @@
-import type { Diagnoser, KnownProblem } from '../../discovery/diagnosis.ts'
-import { oncePerMachine } from '../../discovery/once-per-machine.ts'
 import { type RefusedAttempt, refusedAttempts } from '../../facts/discovery-04.ts'
+import type { RunFacts } from '../../facts/facts.ts'
+import { rebuildWith, withToken } from '../../fixes/fix.ts'
+import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
+import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
 /**
  * A machine was given a token whose cluster left nothing but the note that it was founded: every
  * address has expired, or the only ones listed are those of machines that were refused before.
  */
-export const deadCluster: Diagnoser = {
-  name: 'dead-cluster',
-  find: (events) => oncePerMachine(refusedAttempts(events).filter(isDead).map(diagnose)),
+export const deadCluster: DiagnosisRule = {
+  names: ['dead-cluster'],
+  detect: (facts, symptoms) =>
+    oncePerMachine(refusedAttempts(facts.events).filter(isDead)).map((one) =>
+      diagnose(facts, symptoms, one),
+    ),
 }
 
 function isDead({ reason, listed, founder, isStateReplyLost }: RefusedAttempt): boolean {
@@ -21,7 +26,11 @@ function isRefusedMachine(peer: RefusedAttempt['listed'][number]): boolean {
   return peer.owner !== null && !peer.wasMember && !peer.isAlive
 }
 
-function diagnose({ machine, token, listed, evidence }: RefusedAttempt): KnownProblem {
+function diagnose(
+  facts: RunFacts,
+  symptoms: readonly Symptom[],
+  { machine, token, listed, evidence }: RefusedAttempt,
+): Finding {
   const found =
     listed.length === 0
       ? 'nobody else is listed there any more'
@@ -32,6 +41,8 @@ function diagnose({ machine, token, listed, evidence }: RefusedAttempt): KnownPr
     sentence: `${machine} was given the token ${token} of a dead cluster: it was founded once, but ${found}.`,
     remedy:
       'Discard the token for good: ask for a new one ("curl https://discovery.etcd.io/new") and give it to every machine.',
-    evidence,
+    ...fromEvidence(facts, evidence),
+    explains: bootSymptoms(symptoms, machine),
+    fixes: [rebuildWith(...withToken(facts, [machine]))],
   }
 }

@@ -1,47 +1,52 @@
 import type { TraceEvent } from '../../../../world/trace/event.ts'
 import type { RunFacts, Start } from '../../facts/facts.ts'
 import { hostOf, isLoopback, ownerOf } from '../../facts/members.ts'
-import type { Finding, Suspect } from '../../finding.ts'
 import { type Fix, inTurn, startAgain } from '../../fixes/fix.ts'
-import { formatTime, on } from '../../symptom.ts'
+import type { DiagnosisRule, Finding } from '../../rule.ts'
+import { on } from '../../symptom.ts'
+import { formatTime } from '../../text.ts'
 
 /** An etcd that is to find its cluster by a discovery service gets no answer from it. */
-export const noServiceResponse: Suspect = (facts, symptoms) =>
-  symptoms.flatMap((symptom): readonly Finding[] => {
-    if (symptom.kind !== 'waits' && symptom.kind !== 'ended') return []
-    const { start, machine } = symptom
-    const { discovery } = start.config
-    const host = hostOf(discovery)
-    // A token on one of the machines is another trouble, and so is a URL that is none.
-    const isElsewhere = ownerOf(facts, discovery) !== undefined || isLoopback(discovery)
-    if (!/^https?:\/\/[^/<]/.test(discovery) || isElsewhere) return []
-    const common = { machine, at: start.at, seq: start.seq, explains: on(symptoms, machine) }
-    const { service } = facts
-    if (!service.includes(host)) {
-      return [{ ...common, ...notInStory(facts, start), name: 'no-discovery-service' }]
-    }
-    // Members of 0.4 end, and are told of by what their client said last.
-    const failure = symptom.kind === 'waits' ? lastFailure(facts, start) : undefined
-    if (failure === undefined) return []
-    return [
-      {
-        ...common,
-        name: 'service-unreachable',
-        sentence: `${machine} has not got through to the discovery service since ${formatTime(start.at)}, and without it finds no cluster. It tries again and again, after longer and longer pauses.`,
-        remedy: `Give it a way to ${host}, then start etcd again: that ends its pause.`,
-        isProven: true,
-        fixes: [
-          inTurn([[{ kind: 'discovery', state: 'up' }, { kind: 'heal' }], [startAgain(start)]]),
-        ],
-      },
-    ]
-  })
+export const noServiceResponse: DiagnosisRule = {
+  names: ['no-discovery-service', 'service-unreachable'],
+  detect: (facts, symptoms) =>
+    symptoms.flatMap((symptom): readonly Finding[] => {
+      if (symptom.kind !== 'waits' && symptom.kind !== 'ended') return []
+      const { start, machine } = symptom
+      const { discovery } = start.config
+      const host = hostOf(discovery)
+      // A token on one of the machines is another trouble, and so is a URL that is none.
+      const isElsewhere = ownerOf(facts, discovery) !== undefined || isLoopback(discovery)
+      if (!/^https?:\/\/[^/<]/.test(discovery) || isElsewhere) return []
+      const common = { machine, at: start.at, seq: start.seq, explains: on(symptoms, machine) }
+      const { service } = facts
+      if (!service.includes(host)) {
+        return [{ ...common, ...notInStory(facts, start), name: 'no-discovery-service' }]
+      }
+      // Members of 0.4 end, and are told of by what their client said last.
+      const failure = symptom.kind === 'waits' ? lastFailure(facts, start) : undefined
+      if (failure === undefined) return []
+      return [
+        {
+          ...common,
+          name: 'service-unreachable',
+          sentence: `${machine} has not got through to the discovery service since ${formatTime(start.at)}, and without it finds no cluster. It tries again and again, after longer and longer pauses.`,
+          remedyParams: [host],
+          remedy: `Give it a way to ${host}, then start etcd again: that ends its pause.`,
+          isProven: true,
+          fixes: [
+            inTurn([[{ kind: 'discovery', state: 'up' }, { kind: 'heal' }], [startAgain(start)]]),
+          ],
+        },
+      ]
+    }),
+}
 
 /** The story has no discovery service, or has it under another name. */
 function notInStory(
   { service, starts, edition }: RunFacts,
   { machine, config: { discovery } }: Start,
-): Pick<Finding, 'sentence' | 'remedy' | 'isProven' | 'fixes'> {
+): Pick<Finding, 'sentence' | 'remedy' | 'remedyParams' | 'isProven' | 'fixes'> {
   const host = hostOf(discovery)
   const [own] = service
   const asks = `${machine} asks ${host} for its cluster`
@@ -54,6 +59,7 @@ function notInStory(
     const sized = edition === '0.4' || size === 3 ? '' : `, size: ${size}`
     return {
       sentence: `${asks}, as its discovery URL says, and this story has no discovery service: nobody answers.`,
+      remedyParams: [discovery, size],
       remedy: `Add \`discovery: { url: ${discovery}${sized} }\` to the story.`,
       isProven: true,
       fixes: [fix],
@@ -62,6 +68,7 @@ function notInStory(
   const url = discovery.replace(host, own)
   return {
     sentence: `${asks}, and the discovery service of this story is ${own}.`,
+    remedyParams: [host],
     remedy: `Write ${own} in place of ${host} into the discovery URL.`,
     isProven: true,
     fixes: [

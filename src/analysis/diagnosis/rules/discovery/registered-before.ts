@@ -1,26 +1,31 @@
-import type { Recorded } from '../../../../world/trace/event.ts'
-import type { Diagnoser, KnownProblem } from '../../discovery/diagnosis.ts'
 import { isOfGoneCluster, type V2Refusal, v2Refusals } from '../../facts/discovery-v2.ts'
+import type { RunFacts } from '../../facts/facts.ts'
+import { etcdMachines } from '../../facts/members.ts'
+import { rebuildWith, withToken } from '../../fixes/fix.ts'
+import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
+import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
 /**
  * A machine stands on its token's list from an earlier start, and has no log that says of which
  * cluster it is: it was killed while it waited, or has lost its disk.
  */
-export const registeredBefore: Diagnoser = {
-  name: 'registered-before',
-  find: (events) => firstRefusals(events).filter(isBefore).map(diagnose),
-}
-
-/** Who is refused for another reason first is told about that one. */
-function firstRefusals(events: readonly Recorded[]): readonly V2Refusal[] {
-  const all = v2Refusals(events)
-  return all.filter((one) => all.find(({ machine }) => machine === one.machine) === one)
+export const registeredBefore: DiagnosisRule = {
+  names: ['registered-before'],
+  detect: (facts, symptoms) =>
+    // A machine that was first rejected for another reason gets the diagnosis for that one.
+    oncePerMachine(v2Refusals(facts.events))
+      .filter(isBefore)
+      .map((one) => diagnose(facts, symptoms, one)),
 }
 
 const isBefore = (refusal: V2Refusal): boolean =>
   refusal.reason === 'previously-registered' && !isOfGoneCluster(refusal)
 
-function diagnose({ machine, founders, evidence }: V2Refusal): KnownProblem {
+function diagnose(
+  facts: RunFacts,
+  symptoms: readonly Symptom[],
+  { machine, founders, evidence }: V2Refusal,
+): Finding {
   const isMember = founders.includes(machine)
   return {
     name: 'registered-before',
@@ -29,6 +34,9 @@ function diagnose({ machine, founders, evidence }: V2Refusal): KnownProblem {
     remedy: isMember
       ? `Take ${machine} off the list of members, add it again by the members API, and start it without the token, with --initial-cluster-state=existing.`
       : 'Ask for a new token and boot every machine of the cluster with it.',
-    evidence,
+    ...fromEvidence(facts, evidence),
+    remedyParams: [isMember],
+    explains: bootSymptoms(symptoms, machine),
+    fixes: [rebuildWith(...withToken(facts, etcdMachines(facts)))],
   }
 }

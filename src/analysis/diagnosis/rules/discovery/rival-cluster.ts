@@ -1,6 +1,9 @@
 import type { Recorded } from '../../../../world/trace/event.ts'
-import type { Diagnoser, KnownProblem } from '../../discovery/diagnosis.ts'
-import { oncePerMachine } from '../../discovery/once-per-machine.ts'
+import type { RunFacts } from '../../facts/facts.ts'
+import { involvedMachines, lastOn, mainLineage } from '../../facts/members.ts'
+import { type Fix, rebuildWith, rejoinEmpty, userDataChange } from '../../fixes/fix.ts'
+import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
+import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
 /** A machine's beginning of a cluster under a token. */
 interface Beginning {
@@ -19,14 +22,16 @@ interface Beginning {
  * An id is made of the discovery URL and the peer addresses. If the clusters share no member the URL
  * was spelled in two ways; if they share some, the token's list was changed after the first founding.
  */
-export const rivalCluster: Diagnoser = {
-  name: 'rival-cluster',
-  find(events) {
-    const all = events.flatMap(beginningOf)
+export const rivalCluster: DiagnosisRule = {
+  names: ['rival-cluster'],
+  detect(facts, symptoms) {
+    const all = facts.events.flatMap(beginningOf)
     return oncePerMachine(
       all.flatMap((one) => {
         const main = mainOf(all.filter(({ token }) => token === one.token))
-        return main === undefined || main.lineage === one.lineage ? [] : [diagnose(one, main)]
+        return main === undefined || main.lineage === one.lineage
+          ? []
+          : [diagnose(facts, symptoms, one, main)]
       }),
     )
   },
@@ -46,7 +51,12 @@ function mainOf(beginnings: readonly Beginning[]): Beginning | undefined {
   return beginnings.find((one) => sizeOf(one) === most)
 }
 
-function diagnose(one: Beginning, main: Beginning): KnownProblem {
+function diagnose(
+  facts: RunFacts,
+  symptoms: readonly Symptom[],
+  one: Beginning,
+  main: Beginning,
+): Finding {
   const { machine } = one
   const evidence = [one.seq, main.seq].sort((a, b) => a - b)
   const isShared = one.members.some((id) => main.members.includes(id))
@@ -60,6 +70,19 @@ function diagnose(one: Beginning, main: Beginning): KnownProblem {
     remedy: isShared
       ? `Stop ${machine} and empty its data directory. Add it by the members API, and start it without the token, with --initial-cluster-state=existing.`
       : 'Write the URL in one way on all machines, without a slash at its end, and boot them with a new token.',
-    evidence,
+    ...fromEvidence(facts, evidence),
+    remedyParams: [isShared],
+    explains: bootSymptoms(symptoms, ...involvedMachines(facts, machine, evidence)),
+    fixes: joinMainCluster(facts, machine),
   }
+}
+
+function joinMainCluster(facts: RunFacts, machine: string): readonly Fix[] {
+  const lineage = mainLineage(facts)
+  const own = facts.starts.find((start) => start.machine === machine)?.config.discovery
+  const main = facts.starts.find((start) => start.lineage === lineage)?.config.discovery
+  if (own !== undefined && main !== undefined && own !== main)
+    return [rebuildWith(userDataChange(machine, own, main))]
+  const start = lastOn(facts, machine)
+  return start === undefined ? [] : [rejoinEmpty(facts, lineage, start, 'not-at-all')]
 }

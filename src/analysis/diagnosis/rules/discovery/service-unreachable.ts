@@ -2,8 +2,10 @@ import { unreachable } from '../../../../base/unreachable.ts'
 import type { ConnectionFailure } from '../../../../sim/network/http.ts'
 import type { Recorded } from '../../../../world/trace/event.ts'
 import { isEtcd } from '../../../../world/trace/is-etcd.ts'
-import type { Diagnoser, KnownProblem } from '../../discovery/diagnosis.ts'
-import { oncePerMachine } from '../../discovery/once-per-machine.ts'
+import type { RunFacts } from '../../facts/facts.ts'
+import { inTurn } from '../../fixes/fix.ts'
+import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
+import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
 /**
  * A machine that has no cluster yet got no answer from the discovery service, so its etcd ended.
@@ -11,9 +13,10 @@ import { oncePerMachine } from '../../discovery/once-per-machine.ts'
  * A member that restarts is only warned: it knows its cluster from its log. Only a machine whose
  * boot failed is diagnosed.
  */
-export const serviceUnreachable: Diagnoser = {
-  name: 'service-unreachable',
-  find: (events) => oncePerMachine(refusals(events)),
+export const serviceUnreachable: DiagnosisRule = {
+  names: ['service-unreachable'],
+  detect: (facts, symptoms) =>
+    oncePerMachine(refusals(facts.events)).map((one) => diagnose(facts, symptoms, one)),
 }
 
 /** The last failure of a machine's own requests, and the number of the event. */
@@ -22,9 +25,15 @@ interface Failure {
   readonly failure: ConnectionFailure
 }
 
-function refusals(events: readonly Recorded[]): readonly KnownProblem[] {
+interface Unreached {
+  readonly machine: string
+  readonly refusedAt: number
+  readonly failures: readonly Failure[]
+}
+
+function refusals(events: readonly Recorded[]): readonly Unreached[] {
   const failures = new Map<string, Failure[]>()
-  const found: KnownProblem[] = []
+  const found: Unreached[] = []
   for (const { machine, seq, event } of events) {
     if (machine === null) continue
     if (event.kind === 'process.started' && isEtcd(event.program)) {
@@ -35,12 +44,16 @@ function refusals(events: readonly Recorded[]): readonly KnownProblem[] {
       failures.set(machine, [...(failures.get(machine) ?? []), { seq, failure }])
     }
     if (event.kind !== 'discovery.refused' || event.reason !== 'service-unreachable') continue
-    found.push(diagnose(machine, seq, failures.get(machine) ?? []))
+    found.push({ machine, refusedAt: seq, failures: failures.get(machine) ?? [] })
   }
   return found
 }
 
-function diagnose(machine: string, refusedAt: number, failures: readonly Failure[]): KnownProblem {
+function diagnose(
+  facts: RunFacts,
+  symptoms: readonly Symptom[],
+  { machine, refusedAt, failures }: Unreached,
+): Finding {
   const tries = failures.slice(-TRIES)
   return {
     name: 'service-unreachable',
@@ -48,7 +61,9 @@ function diagnose(machine: string, refusedAt: number, failures: readonly Failure
     sentence: `${machine} could not reach the discovery service${tries.map(formatFailure).at(-1) ?? ''}. Without a cluster to go back to, its etcd ends and is started again every ten seconds.`,
     remedy:
       'Give the machine a way out to the service, or run a discovery service of your own that it can reach and write its URL into the user-data.',
-    evidence: [...tries.map(({ seq }) => seq), refusedAt],
+    ...fromEvidence(facts, [...tries.map(({ seq }) => seq), refusedAt]),
+    explains: bootSymptoms(symptoms, machine),
+    fixes: [inTurn([[{ kind: 'discovery', state: 'up' }, { kind: 'heal' }]])],
   }
 }
 

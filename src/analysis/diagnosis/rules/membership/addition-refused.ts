@@ -5,32 +5,36 @@ import type { ClientRequest, RunFacts, Start } from '../../facts/facts.ts'
 import { mainLineage, membersOf, ownerOf } from '../../facts/members.ts'
 import { type Missing, quorumOf } from '../../facts/quorum.ts'
 import { newcomerIn } from '../../facts/rejected-requests.ts'
-import type { Finding, Suspect } from '../../finding.ts'
 import { clusterText, inTurn, memberMove, startAgain } from '../../fixes/fix.ts'
 import { startNewcomer } from '../../fixes/start-added-member.ts'
-import { formatTime, on } from '../../symptom.ts'
+import type { DiagnosisRule, Finding } from '../../rule.ts'
+import { on } from '../../symptom.ts'
+import { formatTime } from '../../text.ts'
 
 /** A newcomer was refused, as somebody on the list was not there. */
-export const additionRefused: Suspect = (facts, symptoms) => {
-  const lineage = mainLineage(facts)
-  const { present, missing, needed } = quorumOf(facts, lineage)
-  // Without a quorum nobody would have been added, dead ones on the list or not.
-  if (present.length < needed) return []
-  return facts.refusals.flatMap((asked): readonly Finding[] => {
-    const url = newcomerIn(asked)
-    const machine = url === undefined ? undefined : ownerOf(facts, url)
-    const isIn = membersOf(facts, lineage).some((listed) => listed.url === url)
-    if (url === undefined || machine === undefined || isIn) return []
-    const newcomer: Newcomer = { asked, machine, url, lineage }
-    const dead = missing.find((one) => one.machine !== undefined && one.why !== 'never-started')
-    const described =
-      dead === undefined
-        ? oneAtATime(facts, newcomer, missing[0], present[0])
-        : removeFirst(facts, newcomer, dead, missing)
-    const { at, seq } = asked
-    const explains = on(symptoms, machine)
-    return [{ ...described, name: 'addition-refused', at, seq, explains, isProven: true }]
-  })
+export const additionRefused: DiagnosisRule = {
+  names: ['addition-refused'],
+  detect(facts, symptoms) {
+    const lineage = mainLineage(facts)
+    const { present, missing, needed } = quorumOf(facts, lineage)
+    // Without a quorum nobody would have been added, dead ones on the list or not.
+    if (present.length < needed) return []
+    return facts.refusals.flatMap((asked): readonly Finding[] => {
+      const url = newcomerIn(asked)
+      const machine = url === undefined ? undefined : ownerOf(facts, url)
+      const isIn = membersOf(facts, lineage).some((listed) => listed.url === url)
+      if (url === undefined || machine === undefined || isIn) return []
+      const newcomer: Newcomer = { asked, machine, url, lineage }
+      const dead = missing.find((one) => one.machine !== undefined && one.why !== 'never-started')
+      const described =
+        dead === undefined
+          ? oneAtATime(facts, newcomer, missing[0], present[0])
+          : removeFirst(facts, newcomer, dead, missing)
+      const { at, seq } = asked
+      const explains = on(symptoms, machine)
+      return [{ ...described, name: 'addition-refused', at, seq, explains, isProven: true }]
+    })
+  },
 }
 
 interface Newcomer {
@@ -40,7 +44,7 @@ interface Newcomer {
   readonly lineage: string
 }
 
-type Advice = Pick<Finding, 'machine' | 'sentence' | 'remedy' | 'fixes'>
+type Advice = Pick<Finding, 'machine' | 'sentence' | 'remedy' | 'remedyParams' | 'fixes'>
 
 const addingOf = ({ machine, url }: Newcomer): MemberChange => ({
   kind: 'add',
@@ -70,6 +74,7 @@ function removeFirst(
   return {
     machine: dead,
     sentence: `The cluster refused to add ${machine} at ${formatTime(asked.at)}: ${sayNames(missing.map((one) => one.machine ?? ''))} ${isOne ? 'is still on its list and does' : 'are still on its list and do'} not answer.`,
+    remedyParams: ['remove', machine],
     remedy: `First "member remove" ${dead}, then "member add" ${machine}, then start it.`,
     fixes: [
       start === undefined
@@ -107,6 +112,7 @@ function oneAtATime(
   return {
     machine,
     sentence: `The cluster refused to add ${machine} at ${formatTime(asked.at)}: ${before} had been added before it and was not there yet.`,
+    remedyParams: ['wait', absent === undefined ? null : before],
     remedy: `One at a time: ${absent === undefined ? '' : `start the etcd of ${before}, wait some seconds, `}"member add" ${machine}, then start it with the list that this prints.`,
     fixes: [{ kind: 'now', moves: first?.kind === 'now' ? [...first.moves, ...later] : joins }],
   }

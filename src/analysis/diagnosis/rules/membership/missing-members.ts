@@ -4,66 +4,87 @@ import type { RunFacts } from '../../facts/facts.ts'
 import { hostOf, runningOn } from '../../facts/members.ts'
 import type { Missing, Quorum } from '../../facts/quorum.ts'
 import { startAgain } from '../../fixes/fix.ts'
-import { formatTime } from '../../symptom.ts'
+import { formatTime } from '../../text.ts'
 
-/** Who is missing, and why: those who went alike in one breath. */
+/** Formats which members are missing and why. Members that are missing for the same reason share a clause. */
 export function formatMissing(facts: RunFacts, { missing }: Pick<Quorum, 'missing'>): string {
-  const groups = new Map<string, string[]>()
+  const groups = new Map<string, { readonly absence: Absence; readonly machines: string[] }>()
   for (const one of missing) {
-    const why = whyMissing(facts, one)
-    groups.set(why, [...(groups.get(why) ?? []), one.machine ?? hostOf(one.listed.url)])
+    const absence = classifyAbsence(facts, one)
+    const key = JSON.stringify(absence)
+    const group = groups.get(key) ?? { absence, machines: [] }
+    group.machines.push(one.machine ?? hostOf(one.listed.url))
+    groups.set(key, group)
   }
-  return [...groups]
-    .map(([why, machines]) => {
-      const one = why
-        .replace('HAS', 'has')
-        .replace('WAS', 'was')
-        .replace('ITSELF', 'itself')
-        .replace('ITS', 'its')
-      const many = why
-        .replace('HAS', 'have')
-        .replace('WAS', 'were')
-        .replace('ITSELF', 'themselves')
-        .replace('ITS disk', 'their disks')
-        .replace('a stranger', 'strangers')
-      return `${sayNames(machines)} ${machines.length === 1 ? one : many}`
-    })
+  return [...groups.values()]
+    .map(
+      ({ absence, machines }) =>
+        `${sayNames(machines)} ${formatAbsence(absence, machines.length > 1)}`,
+    )
     .join('; ')
 }
 
-function whyMissing(facts: RunFacts, { machine, listed, why, at }: Missing): string {
-  const { starts } = facts
-  const start = starts.findLast((one) => one.machine === machine && one.id === listed.id)
+/** Why a member is missing. `since` is rounded as it is shown. */
+type Absence =
+  | { readonly why: 'not-begun' }
+  | { readonly why: 'never-started'; readonly since: string; readonly url: string }
+  | { readonly why: 'exited'; readonly since: string; readonly words: string }
+  | {
+      readonly why:
+        | 'other-cluster'
+        | 'disk-lost'
+        | 'cut-off'
+        | 'moved'
+        | 'paused'
+        | 'removed'
+        | 'idle'
+        | 'down'
+      readonly since: string
+    }
+
+function classifyAbsence(facts: RunFacts, { machine, listed, why, at }: Missing): Absence {
   const since = formatTime(at)
-  switch (why) {
-    case 'not-begun':
-      return 'HAS never been started'
-    case 'never-started':
-      if (runningOn(facts, machine ?? '') !== undefined) {
-        return `WAS added at ${since}, and the etcd there belongs to another cluster by its data`
-      }
-      return `WAS added at ${since}, and nobody has answered at ${listed.url} yet`
-    case 'disk-lost':
-      return `lost ITS disk at ${since} and HAS been a stranger since`
-    case 'cut-off':
-      return `HAS been cut off since ${since}`
-    case 'moved':
-      return `HAS been at another address than the list says since ${since}`
-    case 'paused':
-      return `HAS been frozen since ${since}`
-    case 'removed':
-      return `WAS taken off the list at ${since}, so that no etcd runs there any more`
-    case 'stopped':
-      return start?.end?.isMeant === false && start.words !== ''
-        ? `ended by ITSELF at ${since} ("${start.words}")`
-        : sayDown(facts, machine, since)
-    case 'off':
-      return sayDown(facts, machine, since)
+  if (why === 'not-begun') return { why }
+  if (why === 'never-started') {
+    const isRunning = runningOn(facts, machine ?? '') !== undefined
+    return isRunning ? { why: 'other-cluster', since } : { why, since, url: listed.url }
   }
+  if (why !== 'stopped' && why !== 'off') return { why, since }
+  const start = facts.starts.findLast((one) => one.machine === machine && one.id === listed.id)
+  if (why === 'stopped' && start?.end?.isMeant === false && start.words !== '')
+    return { why: 'exited', since, words: start.words }
+  return { why: isIdle(facts, machine) ? 'idle' : 'down', since }
 }
 
-const sayDown = (facts: RunFacts, machine: string | undefined, since: string): string =>
-  isIdle(facts, machine) ? `HAS run no etcd since ${since}` : `HAS been down since ${since}`
+function formatAbsence(absence: Absence, isPlural: boolean): string {
+  const [has, was] = isPlural ? ['have', 'were'] : ['has', 'was']
+  if (absence.why === 'not-begun') return `${has} never been started`
+  const { since } = absence
+  switch (absence.why) {
+    case 'other-cluster':
+      return `${was} added at ${since}, and the etcd there belongs to another cluster by its data`
+    case 'never-started':
+      return `${was} added at ${since}, and nobody has answered at ${absence.url} yet`
+    case 'disk-lost':
+      return isPlural
+        ? `lost their disks at ${since} and have been strangers since`
+        : `lost its disk at ${since} and has been a stranger since`
+    case 'cut-off':
+      return `${has} been cut off since ${since}`
+    case 'moved':
+      return `${has} been at another address than the list says since ${since}`
+    case 'paused':
+      return `${has} been frozen since ${since}`
+    case 'removed':
+      return `${was} taken off the list at ${since}, so that no etcd runs there any more`
+    case 'exited':
+      return `ended by ${isPlural ? 'themselves' : 'itself'} at ${since} ("${absence.words}")`
+    case 'idle':
+      return `${has} run no etcd since ${since}`
+    case 'down':
+      return `${has} been down since ${since}`
+  }
+}
 
 /** Whether a machine is on, but nothing has started its etcd again. */
 export const isIdle = (facts: RunFacts, machine = ''): boolean =>

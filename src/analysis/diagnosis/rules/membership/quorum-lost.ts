@@ -2,39 +2,45 @@ import { sayNames } from '../../../../base/text/name-list.ts'
 import { seconds } from '../../../../base/time.ts'
 import type { Intervention } from '../../../../world/runtime/action.ts'
 import type { RunFacts, Start } from '../../facts/facts.ts'
-import { hasFormed, hostOf, membersOf, runningOn } from '../../facts/members.ts'
+import { etcdMachines, hasFormed, hostOf, membersOf, runningOn } from '../../facts/members.ts'
 import { type Missing, type Quorum, quorumOf } from '../../facts/quorum.ts'
 import { isFound } from '../../facts/reachability.ts'
-import type { Finding, Suspect } from '../../finding.ts'
 import { inTurn, rejoinEmpty, startAgain, withToken } from '../../fixes/fix.ts'
 import { beginWithOne } from '../../fixes/sequential-join.ts'
 import { startNewcomer } from '../../fixes/start-added-member.ts'
+import { isOneOf } from '../../one-of.ts'
+import type { DiagnosisRule, Finding } from '../../rule.ts'
+import { uncapitalize } from '../../text.ts'
 import { bringBack, formatMissing, isIdle } from './missing-members.ts'
 
 /** Fewer members are there than have to agree. */
-export const quorumLost: Suspect = (facts, symptoms) =>
-  symptoms.flatMap((symptom): readonly Finding[] => {
-    if (symptom.kind !== 'no-quorum') return []
-    const { lineage, at, seq } = symptom
-    const quorum = quorumOf(facts, lineage)
-    const gone = quorum.missing.map(({ machine = '' }) => machine)
-    return [
-      {
-        name: 'quorum-lost',
-        machine: gone.find((name) => name !== '') ?? symptom.machine,
-        at,
-        seq,
-        sentence: `${formatPresent(quorum)}: ${formatMissing(facts, quorum)}.`,
-        ...remedyOf(facts, lineage, quorum),
-        explains: symptoms.filter(
-          (one) =>
-            one === symptom ||
-            (one.kind === 'waits' && one.start.lineage === lineage) ||
-            (one.kind !== 'no-quorum' && gone.includes(one.machine) && one.at >= at),
-        ),
-      },
-    ]
-  })
+export const quorumLost: DiagnosisRule = {
+  names: ['quorum-lost'],
+  detect: (facts, symptoms) =>
+    symptoms.flatMap((symptom): readonly Finding[] => {
+      if (symptom.kind !== 'no-quorum') return []
+      const { lineage, at, seq } = symptom
+      const quorum = quorumOf(facts, lineage)
+      const gone = quorum.missing.map(({ machine = '' }) => machine)
+      return [
+        {
+          name: 'quorum-lost',
+          machine: gone.find((name) => name !== '') ?? symptom.machine,
+          at,
+          seq,
+          sentence: `${formatPresent(quorum)}: ${formatMissing(facts, quorum)}.`,
+          ...remedyOf(facts, lineage, quorum),
+          remedyParams: [quorum.present.length, quorum.missing.map(({ why }) => why)],
+          explains: symptoms.filter(
+            (one) =>
+              one === symptom ||
+              (one.kind === 'waits' && one.start.lineage === lineage) ||
+              (one.kind !== 'no-quorum' && gone.includes(one.machine) && one.at >= at),
+          ),
+        },
+      ]
+    }),
+}
 
 function formatPresent({ needed, members, present }: Quorum): string {
   const here = sayNames(present.map(({ machine }) => machine))
@@ -43,7 +49,7 @@ function formatPresent({ needed, members, present }: Quorum): string {
   return `${needed} of ${members.length} members have to agree, and ${who} there`
 }
 
-type Remedy = Pick<Finding, 'remedy' | 'fixes'>
+type Remedy = Pick<Finding, 'remedy' | 'mentionsBackup' | 'fixes'>
 
 function remedyOf(facts: RunFacts, lineage: string, { present, missing, needed }: Quorum): Remedy {
   const [survivor] = present
@@ -56,7 +62,7 @@ function remedyOf(facts: RunFacts, lineage: string, { present, missing, needed }
       ? lostForGood(facts, survivor, first)
       : beginWithOne(facts, survivor, [...present.slice(1), ...lastOf(facts, lost)])
   }
-  const back = missing.filter(({ why }) => /^(?:off|stopped|paused|cut-off)$/.test(why))
+  const back = missing.filter(({ why }) => isOneOf(why, 'off', 'stopped', 'paused', 'cut-off'))
   const isEnough = present.length + back.length >= needed
   if (back.length > 0 && isEnough) return returning(facts, back)
   const moved = missing.filter(({ why }) => why === 'moved')
@@ -64,7 +70,7 @@ function remedyOf(facts: RunFacts, lineage: string, { present, missing, needed }
     const { remedy, fixes } = beginWithOne(facts, survivor, lastOf(facts, moved))
     if (!hasFormed(facts, lineage)) return { remedy, fixes }
     const old = 'Give the machines back the addresses that the list has. Where that cannot be:'
-    return { remedy: `${old} ${remedy.replace(/^S/, 's')}`, fixes }
+    return { remedy: `${old} ${uncapitalize(remedy)}`, fixes }
   }
   const unbegun = missing.filter(({ why }) => why === 'not-begun')
   if (unbegun.length > 0 && survivor !== undefined) return startFounders(survivor, unbegun)
@@ -110,7 +116,7 @@ function awaited(
   if (own !== undefined && !isFound(facts, own, survivor)) {
     const { remedy, fixes } = beginWithOne(facts, survivor, lastOf(facts, absent))
     const why = `Nobody else can call ${survivor.machine} at ${own.url}: give it an address that leads to it before another one is added.`
-    return { remedy: `${why} Now ${remedy.replace(/^S/, 's')}`, fixes }
+    return { remedy: `${why} Now ${uncapitalize(remedy)}`, fixes }
   }
   const stranger = absent
     .map((one) => runningOn(facts, one.machine ?? ''))
@@ -157,12 +163,13 @@ function startFounders(founder: Start, unbegun: readonly Missing[]): Remedy {
 
 /** 0.4 has no way back: what is not on the list when the disk goes is there for ever. */
 const lostForGood = (facts: RunFacts, survivor: Start, { listed: { id } }: Missing): Remedy => ({
+  mentionsBackup: true,
   remedy: `Take a machine off the list before its disk goes. Now copy the keys from ${survivor.machine}, and begin again with a new token and at least three machines.`,
   fixes: [
     { ...inTurn([[takingOff(survivor, id)]]), kind: 'earlier' },
     {
       kind: 'rebuild',
-      changes: withToken(facts, [...new Set(facts.starts.map((one) => one.machine))]),
+      changes: withToken(facts, etcdMachines(facts)),
     },
   ],
 })

@@ -1,33 +1,38 @@
 import { lastOn, mainLineage } from '../../facts/members.ts'
-import type { Finding, Suspect } from '../../finding.ts'
 import { rejoinEmpty } from '../../fixes/fix.ts'
 import { isListed } from '../../fixes/sequential-join.ts'
-import { endings, formatTime, on } from '../../symptom.ts'
+import type { DiagnosisRule, Finding } from '../../rule.ts'
+import { endings, on } from '../../symptom.ts'
+import { formatTime } from '../../text.ts'
 
 /** The id on the disk was removed: it is never let in again. */
-export const removedMember: Suspect = (facts, symptoms) =>
-  endings(symptoms).flatMap((symptom): readonly Finding[] => {
-    const { machine } = symptom
-    const start = lastOn(facts, machine) ?? symptom.start
-    const removed = facts.lists.get(start.lineage)?.get(start.id)?.removed
-    const isForced = facts.starts.some(
-      (one) => one.machine === removed?.by && one.config.traits.includes('forced'),
-    )
-    if (removed == null || isForced || start.config.onDisk !== start.id) return []
-    const { at, seq } = removed
-    const lineage = mainLineage(facts)
-    const isBack = isListed(facts, lineage, start)
-    return [
-      {
-        name: 'removed-member',
-        machine,
-        at,
-        seq,
-        sentence: `${machine} still has the data of the member that was removed at ${formatTime(at)}, and a removed member is never let in again.`,
-        remedy: `Empty the data directory of ${machine} (${start.config.dataDir}) and start it once more${isBack ? '' : ', after "member add"'}.`,
-        explains: on(symptoms, machine),
-        isProven: true,
-        fixes: [rejoinEmpty(facts, lineage, start, isBack ? 'anew' : 'not-at-all')],
-      },
-    ]
-  })
+export const removedMember: DiagnosisRule = {
+  names: ['removed-member'],
+  detect: (facts, symptoms) =>
+    endings(symptoms).flatMap((symptom): readonly Finding[] => {
+      const { machine } = symptom
+      const start = lastOn(facts, machine) ?? symptom.start
+      const removed = facts.lists.get(start.lineage)?.get(start.id)?.removed
+      const isForced = facts.starts.some(
+        (one) => one.machine === removed?.by && one.config.traits.includes('forced'),
+      )
+      if (removed == null || isForced || start.config.onDisk !== start.id) return []
+      const { at, seq } = removed
+      const lineage = mainLineage(facts)
+      const isBack = isListed(facts, lineage, start)
+      return [
+        {
+          name: 'removed-member',
+          machine,
+          at,
+          seq,
+          sentence: `${machine} still has the data of the member that was removed at ${formatTime(at)}, and a removed member is never let in again.`,
+          remedyParams: [start.config.dataDir, isBack],
+          remedy: `Empty the data directory of ${machine} (${start.config.dataDir}) and start it once more${isBack ? '' : ', after "member add"'}.`,
+          explains: on(symptoms, machine),
+          isProven: true,
+          fixes: [rejoinEmpty(facts, lineage, start, isBack ? 'anew' : 'not-at-all')],
+        },
+      ]
+    }),
+}

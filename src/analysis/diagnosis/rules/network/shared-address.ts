@@ -1,56 +1,65 @@
 import { sayNames } from '../../../../base/text/name-list.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { addressOf, hostOf, isLoopback, lastOn } from '../../facts/members.ts'
-import type { Finding, Suspect } from '../../finding.ts'
 import { type Change, userDataChange, withToken } from '../../fixes/fix.ts'
+import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { isConnectivitySymptom, on } from '../../symptom.ts'
 
 /** Several machines have one address, or give out that of another one. */
-export const sharedAddress: Suspect = (facts, symptoms) => {
-  const { starts, addresses } = facts
-  const machines = [...new Set(starts.map(({ machine }) => machine))]
-  const ownersOf = (host: string): readonly string[] =>
-    [...addresses].filter(([, own]) => own.includes(host)).map(([machine]) => machine)
-  const hosts = new Set(starts.flatMap(({ config }) => config.peerUrls.map(hostOf)))
-  return [...hosts].flatMap((host): readonly Finding[] => {
-    const given = starts.filter(({ config }) => config.peerUrls.some((url) => hostOf(url) === host))
-    const users = [...new Set(given.map(({ machine }) => machine))]
-    const owners = ownersOf(host)
-    const affected = on(symptoms, ...users).filter(isConnectivitySymptom)
-    const strangers = users.filter((machine) => !owners.includes(machine))
-    const [first] = given.filter(({ machine }) => owners.length > 1 || strangers.includes(machine))
-    if (first === undefined || isLoopback(host) || owners.length === 0 || affected.length === 0)
-      return []
-    const common = { at: first.at, seq: first.seq, explains: affected, isProven: true }
-    const token = withToken(facts, machines)
-    if (owners.length > 1 && users.length > 1) {
-      const changes = [...token, userDataChange('*', '$private_ipv4', '$public_ipv4')]
+export const sharedAddress: DiagnosisRule = {
+  names: ['shared-address', 'foreign-address'],
+  detect(facts, symptoms) {
+    const { starts, addresses } = facts
+    const machines = [...new Set(starts.map(({ machine }) => machine))]
+    const ownersOf = (host: string): readonly string[] =>
+      [...addresses].filter(([, own]) => own.includes(host)).map(([machine]) => machine)
+    const hosts = new Set(starts.flatMap(({ config }) => config.peerUrls.map(hostOf)))
+    return [...hosts].flatMap((host): readonly Finding[] => {
+      const given = starts.filter(({ config }) =>
+        config.peerUrls.some((url) => hostOf(url) === host),
+      )
+      const users = [...new Set(given.map(({ machine }) => machine))]
+      const owners = ownersOf(host)
+      const affected = on(symptoms, ...users).filter(isConnectivitySymptom)
+      const strangers = users.filter((machine) => !owners.includes(machine))
+      const [first] = given.filter(
+        ({ machine }) => owners.length > 1 || strangers.includes(machine),
+      )
+      if (first === undefined || isLoopback(host) || owners.length === 0 || affected.length === 0)
+        return []
+      const common = { at: first.at, seq: first.seq, explains: affected, isProven: true }
+      const token = withToken(facts, machines)
+      if (owners.length > 1 && users.length > 1) {
+        const changes = [...token, userDataChange('*', '$private_ipv4', '$public_ipv4')]
+        return [
+          {
+            ...common,
+            name: 'shared-address',
+            machine: first.machine,
+            also: users,
+            sentence: `${sayNames(users)} ${users.length === 2 ? 'both' : 'all'} have the address ${host}, and give it out as their own: whoever calls it reaches itself. So it is with the NAT interface of virtual machines.`,
+            remedy: `Write $public_ipv4 in place of $private_ipv4, or the address at which the others reach each machine, and begin again with a new token.`,
+            fixes: [{ kind: 'rebuild', changes }],
+          },
+        ]
+      }
+      const [owner = ''] = owners
+      if (strangers.length === 0 || owners.length > 1) return []
       return [
         {
           ...common,
-          name: 'shared-address',
-          machine: first.machine,
-          also: users,
-          sentence: `${sayNames(users)} ${users.length === 2 ? 'both' : 'all'} have the address ${host}, and give it out as their own: whoever calls it reaches itself. So it is with the NAT interface of virtual machines.`,
-          remedy: `Write $public_ipv4 in place of $private_ipv4, or the address at which the others reach each machine, and begin again with a new token.`,
-          fixes: [{ kind: 'rebuild', changes }],
+          name: 'foreign-address',
+          machine: strangers[0] ?? '',
+          also: strangers,
+          sentence: `${sayNames(strangers)} ${strangers.length === 1 ? 'gives' : 'give'} out ${host} as ${strangers.length === 1 ? 'its' : 'their'} peer address, and that is ${owner}.`,
+          remedy: `Write $private_ipv4 in place of ${host} into the user-data, so that each machine gives out its own address, and begin again with a new token.`,
+          fixes: [
+            { kind: 'rebuild', changes: [...token, ...ownAddresses(facts, strangers, host)] },
+          ],
         },
       ]
-    }
-    const [owner = ''] = owners
-    if (strangers.length === 0 || owners.length > 1) return []
-    return [
-      {
-        ...common,
-        name: 'foreign-address',
-        machine: strangers[0] ?? '',
-        also: strangers,
-        sentence: `${sayNames(strangers)} ${strangers.length === 1 ? 'gives' : 'give'} out ${host} as ${strangers.length === 1 ? 'its' : 'their'} peer address, and that is ${owner}.`,
-        remedy: `Write $private_ipv4 in place of ${host} into the user-data, so that each machine gives out its own address, and begin again with a new token.`,
-        fixes: [{ kind: 'rebuild', changes: [...token, ...ownAddresses(facts, strangers, host)] }],
-      },
-    ]
-  })
+    })
+  },
 }
 
 /** Each machine's own address where that of another one stood. */

@@ -1,15 +1,19 @@
 import { sayNames } from '../../../../base/text/name-list.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { lastOn, mainLineage, membersOf } from '../../facts/members.ts'
-import type { Finding, Suspect } from '../../finding.ts'
 import { rejoinEmpty } from '../../fixes/fix.ts'
 import { beginWithOne, isListed } from '../../fixes/sequential-join.ts'
-import { formatTime, on, type Symptom } from '../../symptom.ts'
+import type { DiagnosisRule, Finding } from '../../rule.ts'
+import { on, type Symptom } from '../../symptom.ts'
+import { formatTime } from '../../text.ts'
 
 /** A member runs on files that it has not written: another one's, its own of long ago, or damaged ones. */
-export const badDataDir: Suspect = (facts, symptoms) => {
-  const most = mostAreOld(facts, symptoms)
-  return most === undefined ? ofEach(facts, symptoms) : [most]
+export const badDataDir: DiagnosisRule = {
+  names: ['old-disk', 'damaged-disk', 'copied-disk'],
+  detect(facts, symptoms) {
+    const most = mostAreOld(facts, symptoms)
+    return most === undefined ? ofEach(facts, symptoms) : [most]
+  },
 }
 
 /** More than half of a cluster got old copies: what only the others still know is outvoted. */
@@ -43,7 +47,7 @@ function mostAreOld(facts: RunFacts, symptoms: readonly Symptom[]): Finding | un
   return { ...common, remedy: `${witness.machine} still has it all. ${remedy}`, fixes }
 }
 
-const ofEach: Suspect = (facts, symptoms) =>
+const ofEach: DiagnosisRule['detect'] = (facts, symptoms) =>
   [...facts.odd].flatMap(([machine, { of, at, seq }]): readonly Finding[] => {
     const start = lastOn(facts, machine)
     if (start === undefined || start.at < at || facts.edition === '0.4') return []
@@ -64,6 +68,7 @@ const ofEach: Suspect = (facts, symptoms) =>
           ...common,
           name: 'damaged-disk',
           sentence: `The log on the disk of ${machine} has been damaged since ${formatTime(at)}: etcd does not start with it.`,
+          remedyParams: [isOnList],
           remedy: `The others have all that it had. ${anew[0]?.toUpperCase()}${anew.slice(1)}`,
         },
       ]
@@ -74,6 +79,7 @@ const ofEach: Suspect = (facts, symptoms) =>
           ...common,
           name: 'old-disk',
           sentence: `${machine} got an old copy of its disk back at ${formatTime(at)}: it has forgotten what it has agreed to since that copy was made, and the others rely on it.`,
+          remedyParams: [isOnList],
           remedy: `Never put a copy back beside members that live. ${anew}`,
         },
       ]
@@ -83,6 +89,7 @@ const ofEach: Suspect = (facts, symptoms) =>
         ...common,
         name: 'copied-disk',
         sentence: `${machine} was started with a copy of the disk of ${of}: the data directory says who a member is, so now there are two of ${of}.`,
+        remedyParams: [isOnList],
         remedy: `A newcomer needs no data, it gets all from the others: ${anew}`,
       },
     ]

@@ -1,17 +1,11 @@
 import type { FailedCommand, RunFacts } from '../../../facts/facts.ts'
 import { commandOf } from '../../../facts/rejected-requests.ts'
-import type { Finding, Suspect } from '../../../finding.ts'
 import { type Fix, inTurn } from '../../../fixes/fix.ts'
 import { type CommandFinding, restarting, retyped } from '../../../fixes/retry-command.ts'
+import type { DiagnosisRule, Finding } from '../../../rule.ts'
 import type { Symptom } from '../../../symptom.ts'
 import { databaseFull } from './quota.ts'
 import { wrongRevision } from './revision.ts'
-
-/** Names of what etcdctl is told. */
-export const COMMAND_CAUSES: readonly string[] = [
-  ...['database-full', 'compacted-revision', 'request-too-large', 'lease-ended', 'learner-behind'],
-  ...['other-key-space', 'not-allowed', 'listed-already'],
-]
 
 type Rejected = Extract<Symptom, { readonly kind: 'rejected' }>
 
@@ -85,13 +79,33 @@ function leaseFixes(
 }
 
 /** etcdctl was told what is wrong, in words that not everybody understands. */
-export const etcdctlError: Suspect = (facts, symptoms) =>
-  symptoms
-    .filter((one): one is Rejected => one.kind === 'rejected')
-    .flatMap((symptom): readonly Finding[] => {
-      const { machine, at, seq, command } = symptom
-      const known = PATTERNS.find(({ words }) => words.test(command.output))
-      if (known === undefined) return []
-      const described = known.describe(facts, command)
-      return [{ ...described, machine, at, seq, explains: [symptom], isProven: true }]
-    })
+export const etcdctlError: DiagnosisRule = {
+  names: [
+    'request-too-large',
+    'not-allowed',
+    'listed-already',
+    'lease-ended',
+    'database-full',
+    'compacted-revision',
+  ],
+  detect: (facts, symptoms) =>
+    symptoms
+      .filter((one): one is Rejected => one.kind === 'rejected')
+      .flatMap((symptom): readonly Finding[] => {
+        const { machine, at, seq, command } = symptom
+        const known = PATTERNS.find(({ words }) => words.test(command.output))
+        if (known === undefined) return []
+        const described = known.describe(facts, command)
+        return [
+          {
+            problemKey: commandOf(command),
+            ...described,
+            machine,
+            at,
+            seq,
+            explains: [symptom],
+            isProven: true,
+          },
+        ]
+      }),
+}

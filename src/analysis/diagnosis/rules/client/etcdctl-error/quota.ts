@@ -23,6 +23,8 @@ export function databaseFull(facts: RunFacts, command: FailedCommand): CommandFi
     return {
       name: 'database-full',
       sentence: `The database has reached --quota-backend-bytes with the keys as they are now; old versions take little of it. ${SENTENCE_END}`,
+      remedyParams: ['raise-quota'],
+      problemKey: 'live-keys',
       remedy:
         'Start every member with a larger quota (--quota-backend-bytes=8589934592 at most), or delete keys, then "etcdctl compaction REVISION" and "etcdctl defrag --cluster". Afterwards "etcdctl alarm disarm".',
       fixes: [raising],
@@ -31,6 +33,7 @@ export function databaseFull(facts: RunFacts, command: FailedCommand): CommandFi
   return {
     name: 'database-full',
     sentence: `The database has reached --quota-backend-bytes, as every old version of every key is kept. ${SENTENCE_END}`,
+    problemKey: 'old-versions',
     remedy:
       'Forget old versions ("etcdctl compaction REVISION"), make the files small ("etcdctl defrag --cluster"), then "etcdctl alarm disarm". --auto-compaction-retention=1 keeps it from coming back; where the keys themselves are too many, raise the quota first.',
     fixes: [{ kind: 'now', moves: tidying }, raising],

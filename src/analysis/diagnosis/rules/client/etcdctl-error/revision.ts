@@ -22,6 +22,7 @@ export function wrongRevision(facts: RunFacts, command: FailedCommand): CommandF
       sentence: isFuture
         ? `"${commandOf(command)}" is to forget what came before revision ${wanted}, and there have been fewer changes yet.`
         : `"${commandOf(command)}" is to forget what came before revision ${wanted}, and that has been done already.`,
+      remedyParams: [isFuture],
       remedy: isFuture
         ? 'Name a revision that is there: "etcdctl endpoint status -w json" tells the last one.'
         : 'There is nothing to do. A later revision would forget more.',

@@ -11,13 +11,15 @@ interface Refusal {
   readonly name: string
   readonly sentence: string
   readonly remedy: string
+  readonly remedyParams?: readonly unknown[]
+  readonly problemKey?: string
   readonly flags?: Flags
   /** In place of flags where more than this machine has to change. */
   readonly fixes?: readonly Fix[]
 }
 
 /** An etcd that refused its settings; `byHand` is the step that started it, if one did. */
-interface Refused {
+export interface Refused {
   readonly facts: RunFacts
   readonly machine: string
   readonly byHand: StartStep | null
@@ -144,3 +146,16 @@ export const relisted = ({ starts }: RunFacts, find: string, put: string): reado
       }),
   },
 ]
+
+/** The etcds that exited or never started, each with its settings and its last message. */
+export const failedStarts = (
+  facts: RunFacts,
+  symptoms: readonly Symptom[],
+): readonly { readonly symptom: Failed; readonly refused: Refused; readonly words: string }[] =>
+  symptoms
+    .filter((one): one is Failed => one.kind === 'ended' || one.kind === 'not-started')
+    .map((symptom) => {
+      const { byHand, words } = symptom.kind === 'ended' ? symptom.start : symptom
+      const config = symptom.kind === 'ended' ? symptom.start.config : null
+      return { symptom, words, refused: { facts, machine: symptom.machine, byHand, config } }
+    })

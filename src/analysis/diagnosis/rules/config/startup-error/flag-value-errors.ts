@@ -71,6 +71,7 @@ export const FLAG_VALUE_PATTERNS: readonly ErrorPattern[] = [
       return {
         name: 'no-srv-record',
         sentence: `${refused.machine} is to find its cluster by --discovery-srv, and the name service has no record ${service}.`,
+        remedyParams: [list],
         remedy: `Write the records of all members, or name the members yourself: --initial-cluster=${list}.`,
         flags: { 'discovery-srv': null, 'initial-cluster': list },
       }

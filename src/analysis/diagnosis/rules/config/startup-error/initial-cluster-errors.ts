@@ -1,5 +1,28 @@
 import { addressOf, hostOf, mainLineage, ownerOf, portOf } from '../../../facts/members.ts'
-import { type ErrorPattern, entryOf, given, peerFlags, relisted } from './flag-fixes.ts'
+import {
+  type ErrorPattern,
+  entryOf,
+  given,
+  peerFlags,
+  type Refused,
+  relisted,
+} from './flag-fixes.ts'
+
+/** Captures the URL that `--initial-cluster` has for the member's name, and the URL that the member advertises. */
+export const LISTED_URL_NOT_ADVERTISED =
+  /--initial-cluster has \S*?=(\S+) but missing from --initial-advertise-peer-urls=(\S+)/
+
+/** Checks whether the URL listed under a member's name is another machine's (`owner`), while its own is listed as `own`. */
+export function nameClash(
+  refused: Refused,
+  listed: string,
+): { readonly owner: string; readonly own: string } | undefined {
+  const owner = ownerOf(refused.facts, listed)
+  const own = entryOf(refused, given(refused, 'initial-cluster'))?.split('=')[0]
+  return owner === undefined || owner === refused.machine || own === undefined
+    ? undefined
+    : { owner, own }
+}
 
 /**
  * What etcd 3.4 says when `--initial-cluster` does not fit to the member itself. Source: etcd v3.4.23,
@@ -20,6 +43,7 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
         return {
           name: 'name-not-listed',
           sentence: `${refused.machine} is not among the members of its own --initial-cluster.`,
+          remedyParams: [list],
           remedy: `Write all members into it, on every machine the same: --initial-cluster=${list}.`,
           flags: { 'initial-cluster': list },
         }
@@ -33,23 +57,16 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
     },
   },
   {
-    words: /--initial-cluster has \S*?=(\S+) but missing from --initial-advertise-peer-urls=(\S+)/,
+    words: LISTED_URL_NOT_ADVERTISED,
     describe(refused, [, listed = '', advertised = '']) {
       const { facts, machine } = refused
-      const owner = ownerOf(facts, listed)
-      const own = entryOf(refused, given(refused, 'initial-cluster'))?.split('=')[0]
-      if (owner !== undefined && owner !== machine && own !== undefined) {
-        return {
-          name: 'duplicate-name',
-          sentence: `The etcd of ${machine} has the name that --initial-cluster gives to ${owner}.`,
-          remedy: `Start it under its own name: --name=${own}.`,
-          flags: { name: own },
-        }
-      }
+      // The duplicate-name rule reports this case.
+      if (nameClash(refused, listed) !== undefined) return undefined
       if (listed === advertised.replace('http:', 'https:')) {
         return {
           name: 'addresses-differ',
           sentence: `--initial-cluster has https:// for ${machine}, and its peer address is ${advertised}: without certificates it speaks plain HTTP.`,
+          remedyParams: ['scheme', advertised],
           remedy: `Write ${advertised} for ${machine} into --initial-cluster of every machine, and empty the data directories of those that have run with the other one.`,
           fixes: relisted(facts, listed, advertised),
         }
@@ -60,6 +77,7 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
         return {
           name: 'addresses-differ',
           sentence: `${sentence} The second is right.`,
+          remedyParams: ['list', advertised],
           remedy: `Write ${advertised} into --initial-cluster, on every machine, and begin again with empty disks.`,
           fixes: relisted(facts, listed, advertised),
         }
@@ -67,6 +85,7 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
       return {
         name: 'addresses-differ',
         sentence,
+        remedyParams: ['advertise', listed],
         remedy: `Write the same URL into both, such as --initial-advertise-peer-urls=${listed}.`,
         flags: peerFlags(listed),
       }
@@ -83,6 +102,7 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
       return {
         name: 'addresses-differ',
         sentence: `${machine} gives out ${advertised} as its peer address, and --initial-cluster does not have it.`,
+        remedyParams: listed.length === 0 ? [advertised] : [advertised, name, listed],
         remedy:
           listed.length === 0
             ? `Write ${advertised} into the entry of ${machine} in --initial-cluster.`
@@ -103,6 +123,7 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
       return {
         name: 'addresses-differ',
         sentence: `One peer address of ${refused.machine} is written twice, in --initial-cluster or in --initial-advertise-peer-urls, and etcd counts them.`,
+        remedyParams: flags,
         remedy: `Write it once: ${flags.map(([flag, value]) => `--${flag}=${value}`).join(' and ')}.`,
         flags: Object.fromEntries(flags),
       }
@@ -125,6 +146,8 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
         name: 'one-address-for-all',
         sentence:
           '--initial-cluster has one URL for several members, and each needs one that leads to it alone.',
+        remedyParams: [list],
+        problemKey: 'initial-cluster',
         remedy: `Write the address of each machine: --initial-cluster=${list}, and the same into --initial-advertise-peer-urls.`,
         ...(own === undefined
           ? {}

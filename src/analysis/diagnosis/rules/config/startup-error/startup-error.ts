@@ -1,14 +1,14 @@
 import { nearestName } from '../../../../../base/text/suggest.ts'
 import type { EtcdConfigured } from '../../../../../etcd/shared/event.ts'
 import { addressOf, hostOf, placeOf, portOf } from '../../../facts/members.ts'
-import type { Finding, Suspect } from '../../../finding.ts'
+import type { DiagnosisRule, Finding } from '../../../rule.ts'
 import { on } from '../../../symptom.ts'
 import { METADATA } from '../user-data.ts'
 import {
   correctedUrls,
   correctedValue,
   type ErrorPattern,
-  type Failed,
+  failedStarts,
   given,
   restartFixes,
   URL_FLAGS,
@@ -52,6 +52,7 @@ const PATTERNS: readonly ErrorPattern[] = [
       return {
         name: 'foreign-address',
         sentence: `${machine} is to listen on ${hostOf(place)}, ${why}: it has ${own}.`,
+        remedyParams: [flag, url],
         remedy: `Start it with --${flag}=${url}; what others call is said by the flags with "advertise".`,
         flags: {
           ...(more.length === 0 ? {} : { 'listen-client-urls': more.join(',') }),
@@ -68,6 +69,7 @@ const PATTERNS: readonly ErrorPattern[] = [
       sentence: isForBoth(config, portOf(place))
         ? `The etcd of ${machine} is to listen on port ${portOf(place)} both for clients and for other members.`
         : `Another program of ${machine} listens on port ${portOf(place)} already, most likely an etcd that was started before.`,
+      remedyParams: [isForBoth(config, portOf(place))],
       remedy: isForBoth(config, portOf(place))
         ? `Give clients a port of their own: --listen-client-urls=${CLIENT_PORT['listen-client-urls']}.`
         : `Stop the other one ("ss -ltnp" names it), or give this one ports, a name and a --data-dir of its own.`,
@@ -106,6 +108,7 @@ const PATTERNS: readonly ErrorPattern[] = [
       return {
         name: 'unknown-flag',
         sentence: `The etcd of ${refused.machine} is started with the flag --${flag}, which it does not know.`,
+        remedyParams: [isFree ? near : null],
         remedy: isFree
           ? `Write --${near} in its place.`
           : `Correct its name or leave it out; "etcd --help" lists all flags.`,
@@ -125,6 +128,7 @@ const PATTERNS: readonly ErrorPattern[] = [
       return {
         name: 'wrong-value',
         sentence: `The etcd of ${machine} does not understand ${setting}, which is "${value}": ${why}.`,
+        remedyParams: [corrected ?? flag],
         remedy:
           corrected === undefined
             ? `Correct it; "etcd --help" says what --${flag} takes.`
@@ -146,6 +150,7 @@ const PATTERNS: readonly ErrorPattern[] = [
         return {
           name: 'wrong-value',
           sentence: `--initial-cluster of ${refused.machine} has quotes in it, ${cluster}: etcd takes them for a part of the first name and the last address.`,
+          remedyParams: ['quotes', plain],
           remedy: `Leave them out: --initial-cluster=${plain}.`,
           flags: { 'initial-cluster': plain },
         }
@@ -155,6 +160,7 @@ const PATTERNS: readonly ErrorPattern[] = [
         return {
           name: 'wrong-value',
           sentence: `The etcd of ${refused.machine} takes no URL with a path in --initial-cluster, and a slash at the end is one: "${cluster}".`,
+          remedyParams: ['path', short],
           remedy: `Leave the slash out: --initial-cluster=${short}.`,
           flags: { 'initial-cluster': short },
         }
@@ -162,6 +168,7 @@ const PATTERNS: readonly ErrorPattern[] = [
       return {
         name: 'wrong-value',
         sentence: `The etcd of ${refused.machine} cannot read its --initial-cluster, "${cluster}": ${why.replace(/: $/, '')}.`,
+        remedyParams: cluster.includes('=') ? [] : [list],
         remedy: `Write a name before each URL, as in --initial-cluster=${cluster.includes('=') ? 'm1=http://10.10.10.1:2380' : list}.`,
         ...(cluster.includes('=') ? {} : { flags: { 'initial-cluster': list } }),
       }
@@ -174,6 +181,7 @@ const PATTERNS: readonly ErrorPattern[] = [
       return {
         name: 'wrong-value',
         sentence: `The addresses of etcd 0.4 are host and port, and ${machine} has "${address}": ${why}.`,
+        remedyParams: [hostOf(place)],
         remedy: `Write -addr=${hostOf(place)}:4001 and -peer-addr=${hostOf(place)}:7001.`,
         flags: { addr: `${hostOf(place)}:4001`, 'peer-addr': `${hostOf(place)}:7001` },
       }
@@ -235,6 +243,7 @@ const PATTERNS: readonly ErrorPattern[] = [
     describe: ({ machine }, [, url = '']) => ({
       name: 'name-to-listen-on',
       sentence: `${machine} is to listen on ${url}, and etcd listens on addresses only, not on names.`,
+      remedyParams: [hostOf(url)],
       remedy: `Write 0.0.0.0 in place of ${hostOf(url)} in the flags with "listen"; those with "advertise" take names.`,
       flags: {
         [placeOf(url).endsWith(':2379') ? 'listen-client-urls' : 'listen-peer-urls']:
@@ -248,6 +257,7 @@ const PATTERNS: readonly ErrorPattern[] = [
     describe: ({ machine }, [, election, heartbeat = '']) => ({
       name: 'election-too-soon',
       sentence: `${machine} is to give a leader up after ${election} ms, and heartbeats come every ${heartbeat} ms.`,
+      remedyParams: [heartbeat],
       remedy: `Start every member with --election-timeout=${Number(heartbeat) * 10}: ten heartbeats.`,
       flags: { 'election-timeout': `${Number(heartbeat) * 10}` },
     }),
@@ -278,41 +288,51 @@ const PATTERNS: readonly ErrorPattern[] = [
   },
 ]
 
-/** Names of all refused settings. */
-export const REFUSED_SETTINGS: readonly string[] = [
-  ...['name-not-listed', 'addresses-differ', 'foreign-address', 'port-taken', 'flag-and-variable'],
-  ...['not-advertised', 'unknown-flag', 'two-ways-to-begin', 'name-to-listen-on', 'empty-address'],
-  ...[
-    'election-too-soon',
-    'no-certificate',
-    'one-address-for-all',
+/** etcd rejects its settings at start-up. The first pattern that matches its last message explains why. */
+export const startupError: DiagnosisRule = {
+  names: [
     'wrong-value',
-    'no-peer-answers',
-    'no-config-file',
+    'full-disk',
     'stray-word',
     'no-srv-record',
-    'full-disk',
+    'name-not-listed',
+    'addresses-differ',
+    'one-address-for-all',
+    'foreign-address',
+    'port-taken',
+    'flag-and-variable',
+    'not-advertised',
+    'unknown-flag',
+    'nobody-founds',
+    'no-peer-answers',
+    'two-ways-to-begin',
+    'empty-address',
+    'name-to-listen-on',
+    'election-too-soon',
+    'no-config-file',
+    'no-certificate',
   ],
-]
-
-/** An etcd that refuses its settings says which, in words that not everybody understands. */
-export const startupError: Suspect = (facts, symptoms) =>
-  symptoms
-    .filter((one): one is Failed => one.kind === 'ended' || one.kind === 'not-started')
-    .flatMap((symptom): readonly Finding[] => {
+  detect: (facts, symptoms) =>
+    failedStarts(facts, symptoms).flatMap(({ symptom, refused, words }): readonly Finding[] => {
       const { machine, at, seq } = symptom
-      const { byHand, words } = symptom.kind === 'ended' ? symptom.start : symptom
-      const config = symptom.kind === 'ended' ? symptom.start.config : null
-      for (const known of PATTERNS) {
-        const match = known.words.exec(words)
-        if (match === null) continue
-        const refusal = known.describe({ facts, machine, byHand, config }, match)
+      for (const [index, pattern] of PATTERNS.entries()) {
+        const match = pattern.words.exec(words)
+        const refusal = match === null ? undefined : pattern.describe(refused, match)
         if (refusal === undefined) continue
-        const { flags, fixes: others, isProven = true, ...described } = refusal
-        const fixes = others ?? (flags === undefined ? [] : restartFixes(facts, symptom, flags))
+        const { flags, fixes, isProven = true, remedyParams = [], ...described } = refusal
         return [
-          { ...described, machine, at, seq, explains: on(symptoms, machine), isProven, fixes },
+          {
+            ...described,
+            machine,
+            at,
+            seq,
+            isProven,
+            remedyParams: [index, ...remedyParams],
+            explains: on(symptoms, machine),
+            fixes: fixes ?? (flags === undefined ? [] : restartFixes(facts, symptom, flags)),
+          },
         ]
       }
       return []
-    })
+    }),
+}

@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest'
-import { diagnoseAll } from '../../../../src/analysis/diagnosis/discovery/registry.ts'
 import type { BarredWhy } from '../../../../src/sim/network/event.ts'
 import type { ConnectionFailure } from '../../../../src/sim/network/http.ts'
 import { runOf, type Told } from '../../../world/trace/run-builder.ts'
+import { findingsIn } from './findings.ts'
 
 const token = 't0'
 const address = '10.0.0.1:7001'
 
 const namesOf = (...told: readonly Told[]): readonly string[] =>
-  diagnoseAll(runOf(...told)).map(({ name, machine }) => `${name} ${machine}`)
+  findingsIn(runOf(...told)).map(({ name, machine }) => `${name} ${machine}`)
 
 const sayingsOf = (...told: readonly Told[]): readonly unknown[] =>
-  diagnoseAll(runOf(...told)).map(({ sentence, evidence }) => [sentence, evidence])
+  findingsIn(runOf(...told)).map(({ sentence, evidence }) => [sentence, evidence])
 
 /** m1 gives out its address; m2 dials it and is barred. */
 function barred(why: BarredWhy, dialled = address): readonly Told[] {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
-import { diagnoseAll } from '../../../../src/analysis/diagnosis/discovery/registry.ts'
 import type { RefusalReason } from '../../../../src/etcd/discovery/event.ts'
 import { runOf, type Told } from '../../../world/trace/run-builder.ts'
+import { findingsIn } from './findings.ts'
 
 const token = 't0'
 const [A, B] = ['lineage-a', 'lineage-b']
@@ -34,7 +34,7 @@ const waits = (at: number, machine: string, text = CLASSIC): Told => [
 ]
 
 const namesOf = (...told: readonly Told[]): readonly string[] =>
-  diagnoseAll(runOf(...told)).map(({ name, machine }) => `${name} ${machine}`)
+  findingsIn(runOf(...told)).map(({ name, machine }) => `${name} ${machine}`)
 
 describe('a full token', () => {
   const FOUNDED = [begins(1, 'm1'), begins(2, 'm2')]
@@ -75,12 +75,12 @@ test('a wait for others is a problem after half a minute, unless it ends', () =>
 
 test('of two clusters under one token the smaller is the odd one, and the reason is told', () => {
   const told = [begins(1, 'm1', B, ['8', '9']), begins(2, 'm2'), begins(3, 'm3')]
-  const [diagnosis, ...more] = diagnoseAll(runOf(...told))
+  const [diagnosis, ...more] = findingsIn(runOf(...told))
 
   expect(more).toEqual([])
   expect(diagnosis).toMatchObject({ name: 'rival-cluster', machine: 'm1', evidence: [1, 2] })
   expect(diagnosis?.sentence).toContain('letter for letter')
 
-  const overlapping = diagnoseAll(runOf(begins(1, 'm1'), begins(2, 'm5', B, ['2', '5'])))
+  const overlapping = findingsIn(runOf(begins(1, 'm1'), begins(2, 'm5', B, ['2', '5'])))
   expect(overlapping[0]?.sentence).toContain("the token's list was changed")
 })

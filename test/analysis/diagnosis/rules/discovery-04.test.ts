@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { diagnoseAll } from '../../../../src/analysis/diagnosis/discovery/registry.ts'
 import type { RefusalReason } from '../../../../src/etcd/discovery/event.ts'
 import { runOf, type Told } from '../../../world/trace/run-builder.ts'
 import { TIMELINE } from '../../render/timeline.ts'
+import { findingsIn } from './findings.ts'
 
 const token = 't0'
 
@@ -33,12 +33,12 @@ const FOUNDED: readonly Told[] = [
 const GONE: Told = [5, 'm1', { kind: 'machine.crashed', disk: 'kept' }]
 
 const namesOf = (...told: readonly Told[]): readonly string[] =>
-  diagnoseAll(runOf(...told)).map(({ name, machine }) => `${name} ${machine}`)
+  findingsIn(runOf(...told)).map(({ name, machine }) => `${name} ${machine}`)
 
 test('a token whose cluster is gone is stale for everyone who is refused, and told once each', () => {
   const again = refused(4, ['10.0.0.1:7001'], 'no-peer-answers')
 
-  expect(diagnoseAll(runOf(...FOUNDED, GONE, ...again, ...again))).toEqual([
+  expect(findingsIn(runOf(...FOUNDED, GONE, ...again, ...again))).toEqual([
     {
       name: 'stale-token',
       machine: 'm4',
@@ -47,6 +47,10 @@ test('a token whose cluster is gone is stale for everyone who is refused, and to
       remedy:
         'Ask for a new token ("curl https://discovery.etcd.io/new") and give it to every machine of the new cluster.',
       evidence: [5, 6, 7, 8, 9],
+      at: 10,
+      seq: 5,
+      explains: [],
+      fixes: [{ kind: 'rebuild', changes: [] }],
     },
   ])
 })
@@ -93,7 +97,7 @@ test('a token whose creation was carried out but not answered is burnt, not dead
 test('user-data that is rejected is diagnosed with its line', () => {
   const run = runOf([1, 'm1', { kind: 'config.rejected', line: 10, message: 'did not find key' }])
 
-  expect(diagnoseAll(run).map(({ sentence, evidence }) => [sentence, evidence])).toEqual([
+  expect(findingsIn(run).map(({ sentence, evidence }) => [sentence, evidence])).toEqual([
     [
       'The user-data of m1 is not valid (line 10: did not find key), so nothing of it was applied: etcd was never configured and its unit never started.',
       [1],
@@ -110,7 +114,7 @@ test('a datasource that fails is diagnosed, unless a later boot is served', () =
   const applied = { kind: 'config.applied', format: 'cloud-config', units: [] } as const
   const run = runOf([1, 'm1', failed], [2, 'm2', failed], [3, 'm2', applied])
 
-  expect(diagnoseAll(run).map(({ sentence, evidence }) => [sentence, evidence])).toEqual([
+  expect(findingsIn(run).map(({ sentence, evidence }) => [sentence, evidence])).toEqual([
     [
       'The oem-cloudinit.service of m1 got nothing from its datasource (No datasources available in time), and does not ask again before the next boot.',
       [1],
@@ -119,5 +123,5 @@ test('a datasource that fails is diagnosed, unless a later boot is served', () =
 })
 
 test('a healthy run has no diagnosis', () => {
-  expect(diagnoseAll(TIMELINE)).toEqual([])
+  expect(findingsIn(TIMELINE)).toEqual([])
 })

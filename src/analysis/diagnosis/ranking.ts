@@ -1,32 +1,7 @@
 import { sayNames } from '../../base/text/name-list.ts'
-import type { Fact, RunFacts } from './facts/facts.ts'
 import type { Fix } from './fixes/fix.ts'
+import type { Finding } from './rule.ts'
 import type { Symptom } from './symptom.ts'
-
-/** One possible cause, with all that it would explain. */
-export interface Finding extends Fact {
-  readonly name: string
-  /** Where it is put right. */
-  readonly machine: string
-  /** Further machines that the sentence is about. */
-  readonly also?: readonly string[]
-  /** What is the matter, one sentence. */
-  readonly sentence: string
-  /** What to do, one imperative sentence. */
-  readonly remedy: string
-  readonly explains: readonly Symptom[]
-  /** Whether the failure itself names it: that counts for more than an earlier time. */
-  readonly isProven?: boolean
-  /** Worth a word although nobody is hurt. */
-  readonly isNote?: boolean
-  /** Numbers of further events that show it. */
-  readonly evidence?: readonly number[]
-  /** Likeliest first; empty when nothing can be tried. */
-  readonly fixes: readonly Fix[]
-}
-
-/** One known kind of trouble: what it may be that hurts. */
-export type Suspect = (facts: RunFacts, symptoms: readonly Symptom[]) => readonly Finding[]
 
 /** A finding that may be about several machines. */
 export interface Cause extends Finding {
@@ -42,21 +17,18 @@ export interface Explained {
   readonly alternatives: readonly Cause[]
 }
 
-/**
- * Puts findings of one name and one remedy into one: a mistake that several machines share is one trouble, and
- * one cure is for all of them.
- */
-export function groupFindings(findings: readonly Finding[]): readonly Cause[] {
+/** Merges the findings of a rule that have the same fix: an error that several machines share is one problem. */
+export function groupFindings(byRule: readonly (readonly Finding[])[]): readonly Cause[] {
+  const machines = new Set(byRule.flat().map(({ machine }) => machine))
   const groups = new Map<string, Finding[]>()
-  const machines = new Set(findings.map(({ machine }) => machine))
-  for (const finding of findings) {
-    const { name, remedy } = finding
-    // What is said of each machine by its name and its address is the same advice.
-    const general = remedy
-      .replace(/\d+(?:\.\d+){3}/g, '*')
-      .replace(/[\w-]+/g, (word) => (machines.has(word) ? '*' : word))
-    const key = `${name} ${general}`
-    groups.set(key, [...(groups.get(key) ?? []), finding])
+  for (const [rule, findings] of byRule.entries()) {
+    for (const finding of findings) {
+      const params = JSON.stringify(finding.remedyParams ?? [])
+        .replace(/\d+(?:\.\d+){3}/g, '*')
+        .replace(/[\w-]+/g, (word) => (machines.has(word) ? '*' : word))
+      const key = `${rule} ${finding.name} ${params}`
+      groups.set(key, [...(groups.get(key) ?? []), finding])
+    }
   }
   return [...groups.values()].flatMap((all) => (all[0] === undefined ? [] : [joined(all[0], all)]))
 }

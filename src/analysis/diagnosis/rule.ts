@@ -1,0 +1,79 @@
+import { assert } from '../../base/assert.ts'
+import type { Fact, RunFacts } from './facts/facts.ts'
+import type { Fix } from './fixes/fix.ts'
+import type { Symptom } from './symptom.ts'
+
+/** One kind of problem: its names, how to detect it and how to fix it. */
+export interface DiagnosisRule {
+  /** Every name that the rule's findings can have. Scenario files refer to diagnoses by these names. */
+  readonly names: readonly string[]
+  /** Whether the rule can return notes (`Finding.isNote`). Other rules do not run when there are no symptoms. */
+  readonly hasNotes?: boolean
+  /** Returns the possible causes. The engine reports only those that best explain the symptoms. */
+  readonly detect: (facts: RunFacts, symptoms: readonly Symptom[]) => readonly Finding[]
+}
+
+/** A possible cause. `at` and `seq` identify the event with which it began. */
+export interface Finding extends Fact {
+  readonly name: string
+  /** The machine on which to fix it. */
+  readonly machine: string
+  /** Other machines that `sentence` is about. */
+  readonly also?: readonly string[]
+  /** The cause, for the user. No logic may read it. */
+  readonly sentence: string
+  /** The fix, for the user. No logic may read it. */
+  readonly remedy: string
+  /**
+   * The JSON values that `remedy` depends on. A rule's findings are merged if they have the same name and the same
+   * values, apart from machine names and IP addresses.
+   */
+  readonly remedyParams?: readonly unknown[]
+  /** Whether `remedy` already advises saving the keys or restoring them, so that it needs no data-loss warning. */
+  readonly mentionsBackup?: boolean
+  /** Identifies a cluster-wide problem, which stays the same problem when it shows on another machine. */
+  readonly problemKey?: string
+  /** The symptoms that this cause would explain. */
+  readonly explains: readonly Symptom[]
+  /** Whether the failure itself names this cause. Such a finding outranks an earlier one. */
+  readonly isProven?: boolean
+  /** Whether to report it even if it explains no symptom. */
+  readonly isNote?: boolean
+  /** Sequence numbers of additional events that show it. */
+  readonly evidence?: readonly number[]
+  /** The fixes to verify, most likely first. Empty if none can be simulated. */
+  readonly fixes: readonly Fix[]
+}
+
+/** Dates a finding by the first of the events that show it. */
+export function fromEvidence(
+  { events }: RunFacts,
+  evidence: readonly number[],
+): Pick<Finding, 'at' | 'seq' | 'evidence'> {
+  const [seq = 0] = evidence
+  return { at: events.find((one) => one.seq === seq)?.t ?? 0, seq, evidence }
+}
+
+/** Keeps the first item of each machine: a unit that restarts forever fails in the same way each time. */
+export function oncePerMachine<T extends { readonly machine: string }>(
+  items: readonly T[],
+): readonly T[] {
+  const seen = new Set<string>()
+  return items.filter(({ machine }) => {
+    if (seen.has(machine)) return false
+    seen.add(machine)
+    return true
+  })
+}
+
+/** Runs a rule, and asserts that it declares the name of each of its findings. */
+export function runRule(
+  rule: DiagnosisRule,
+  facts: RunFacts,
+  symptoms: readonly Symptom[],
+): readonly Finding[] {
+  const findings = rule.detect(facts, symptoms)
+  for (const { name } of findings)
+    assert(rule.names.includes(name), `a rule declares its name "${name}"`)
+  return findings
+}

@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest'
+import { groupFindings } from '../../../src/analysis/diagnosis/ranking.ts'
+import type { Finding } from '../../../src/analysis/diagnosis/rule.ts'
+
+const finding = (machine: string, more: Partial<Finding> = {}): Finding => ({
+  name: 'lost-disk',
+  machine,
+  at: 1,
+  seq: 1,
+  sentence: '',
+  remedy: '',
+  explains: [],
+  fixes: [],
+  ...more,
+})
+
+const machinesOf = (...byRule: readonly (readonly Finding[])[]) =>
+  groupFindings(byRule).map(({ machines }) => machines)
+
+test('merges findings regardless of their text', () => {
+  expect(
+    machinesOf([finding('m1', { remedy: 'One.' }), finding('m2', { remedy: 'Another.' })]),
+  ).toEqual([['m1', 'm2']])
+})
+
+test('merges findings whose parameters differ only in machine names and addresses', () => {
+  const first = finding('m1', { remedyParams: ['m1.etcd', 'http://10.0.0.1:2380'] })
+  const second = finding('m2', { remedyParams: ['m2.etcd', 'http://10.0.0.2:2380'] })
+  const otherPort = finding('m3', { remedyParams: ['m3.etcd', 'http://10.0.0.3:7001'] })
+
+  expect(machinesOf([first, second, otherPort])).toEqual([['m1', 'm2'], ['m3']])
+})
+
+test('does not merge findings of different rules or with different names', () => {
+  expect(machinesOf([finding('m1'), finding('m2', { name: 'old-disk' })], [finding('m3')])).toEqual(
+    [['m1'], ['m2'], ['m3']],
+  )
+})

@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest'
+import { type DiagnosisRule, runRule } from '../../../src/analysis/diagnosis/rule.ts'
+import { factsOf } from './rules/findings.ts'
+
+test('a rule must declare the names of its findings', () => {
+  const detect: DiagnosisRule['detect'] = () => [
+    {
+      name: 'lost-disk',
+      machine: 'm1',
+      at: 1,
+      seq: 1,
+      sentence: '',
+      remedy: '',
+      explains: [],
+      fixes: [],
+    },
+  ]
+
+  expect(runRule({ names: ['lost-disk'], detect }, factsOf([]), [])).toHaveLength(1)
+  expect(() => runRule({ names: ['old-disk'], detect }, factsOf([]), [])).toThrow('"lost-disk"')
+})
