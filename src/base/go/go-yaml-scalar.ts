@@ -1,5 +1,5 @@
-import type { LibyamlScalar } from './libyaml-parser.ts'
 import { parseGoFloat, parseGoInteger } from './number.ts'
+import { CORE_TAG_PREFIX, type LibyamlScalar } from './yaml-node.ts'
 
 /** What a scalar means to Go's YAML library: its short tag, and its value where that is not the text. */
 export type GoYamlScalar =
@@ -13,7 +13,6 @@ export type ScalarResult =
   /** A tag that promises what the text does not hold. */
   | { readonly kind: 'failed'; readonly message: string }
 
-const PREFIX = 'tag:yaml.org,2002:'
 const RESOLVABLE = new Set(['!!str', '!!bool', '!!int', '!!float', '!!null', '!!timestamp'])
 
 const WORDS: ReadonlyMap<string, GoYamlScalar> = new Map([
@@ -35,7 +34,7 @@ function float(value: number): GoYamlScalar {
 
 /** A tag as messages have it: `!!int`; a tag of one's own stays as it is written. */
 export function shortTag(tag: string): string {
-  return tag.startsWith(PREFIX) ? `!!${tag.slice(PREFIX.length)}` : tag
+  return tag.startsWith(CORE_TAG_PREFIX) ? `!!${tag.slice(CORE_TAG_PREFIX.length)}` : tag
 }
 
 /**

@@ -1,6 +1,6 @@
 import { decodeBase64 } from './decode-content.ts'
-import type { LibyamlScalar } from './libyaml-parser.ts'
 import { parseAnyGoFloat, parseGoInteger } from './number.ts'
+import { CORE_TAG_PREFIX, type LibyamlScalar } from './yaml-node.ts'
 
 /** A value without a schema, as the validator sees it. */
 export type YamlValue =
@@ -54,16 +54,14 @@ export function resolveScalar(scalar: Pick<LibyamlScalar, 'text' | 'isPlain' | '
 
 /** True for a text whose tag says that it holds bytes in Base64. */
 export function isBinary({ tag }: Pick<LibyamlScalar, 'tag'>): boolean {
-  return tag === `${PREFIX}binary`
+  return tag === `${CORE_TAG_PREFIX}binary`
 }
 
-/** Begins the full name of a tag of YAML's own. */
-export const PREFIX = 'tag:yaml.org,2002:'
 const TYPES = ['bool', 'int', 'float', 'null'] as const
 
 /** The type that a tag promises, where the library holds it to that. */
 function typeNamed(tag: string): (typeof TYPES)[number] | undefined {
-  return TYPES.find((type) => tag === PREFIX + type)
+  return TYPES.find((type) => tag === CORE_TAG_PREFIX + type)
 }
 
 /**

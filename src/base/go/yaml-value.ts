@@ -1,6 +1,12 @@
-import type { LibyamlDocument, LibyamlEntry, LibyamlNode } from './libyaml-parser.ts'
 import { goQuote } from './quote.ts'
-import { brokenPromise, PREFIX, resolveScalar, type YamlValue } from './yaml-scalar.ts'
+import {
+  CORE_TAG_PREFIX,
+  type LibyamlDocument,
+  type LibyamlEntry,
+  type LibyamlNode,
+  MAX_DEPTH,
+} from './yaml-node.ts'
+import { brokenPromise, resolveScalar, type YamlValue } from './yaml-scalar.ts'
 
 export type ValueResult =
   | { readonly kind: 'value'; readonly value: YamlValue }
@@ -20,7 +26,7 @@ export function followAlias(document: LibyamlDocument, node: LibyamlNode): Libya
 /** True for the key `<<`, unless it is in quotes. */
 export function isMerge(key: LibyamlNode): boolean {
   if (key.kind !== 'scalar' || key.text !== '<<') return false
-  return key.tag === '' ? key.isPlain : key.tag === '!' || key.tag === `${PREFIX}merge`
+  return key.tag === '' ? key.isPlain : key.tag === '!' || key.tag === `${CORE_TAG_PREFIX}merge`
 }
 
 /**
@@ -32,6 +38,7 @@ export function effectiveEntries(
   document: LibyamlDocument,
   entries: readonly LibyamlEntry[],
   depth = 0,
+  budget = { merges: MAX_NODES },
 ): LibyamlEntry[] | undefined {
   const effective: LibyamlEntry[] = []
   for (const entry of entries) {
@@ -44,8 +51,9 @@ export function effectiveEntries(
     const maps = value.kind === 'list' ? [...value.items].reverse() : [value]
     for (const item of maps) {
       const map = followAlias(document, item)
-      if (map?.kind !== 'map' || depth > 20) return undefined
-      const inner = effectiveEntries(document, map.entries, depth + 1)
+      budget.merges -= 1
+      if (map?.kind !== 'map' || depth > 20 || budget.merges < 0) return undefined
+      const inner = effectiveEntries(document, map.entries, depth + 1, budget)
       if (inner === undefined || inner.length + effective.length > MAX_NODES) return undefined
       effective.push(...inner)
     }
@@ -55,7 +63,7 @@ export function effectiveEntries(
 
 /** The document as plain values; later keys replace earlier ones. A null root gives an empty map. */
 export function documentValue(document: LibyamlDocument): ValueResult {
-  const state: Unfolding = { document, count: 0, open: new Set(), problem: undefined }
+  const state: Unfolding = { document, count: 0, depth: 0, open: new Set(), problem: undefined }
   const { root } = document
   const value = root === null ? undefined : unfold(state, root)
   if (state.problem !== undefined) return { kind: 'failed', problem: state.problem }
@@ -66,6 +74,7 @@ interface Unfolding {
   readonly document: LibyamlDocument
   readonly open: Set<string>
   count: number
+  depth: number
   problem: string | undefined
 }
 
@@ -73,8 +82,17 @@ const NULL: YamlValue = { kind: 'null' }
 
 function unfold(state: Unfolding, node: LibyamlNode): YamlValue {
   state.count += 1
-  if (state.count > MAX_NODES) state.problem ??= 'document contains excessive aliasing'
+  // Aliases can nest a value more deeply than the parser allows.
+  if (state.count > MAX_NODES || state.depth > MAX_DEPTH)
+    state.problem ??= 'document contains excessive aliasing'
   if (state.problem !== undefined) return NULL
+  state.depth += 1
+  const value = unfoldNode(state, node)
+  state.depth -= 1
+  return value
+}
+
+function unfoldNode(state: Unfolding, node: LibyamlNode): YamlValue {
   switch (node.kind) {
     case 'alias':
       return unfoldAlias(state, node.name)

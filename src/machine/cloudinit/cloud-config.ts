@@ -1,6 +1,7 @@
 import { decodeContent } from '../../base/go/decode-content.ts'
-import { type LibyamlFailure, libyamlMessage } from '../../base/go/libyaml-error.ts'
-import { type LibyamlDocument, readLibyaml } from '../../base/go/libyaml-parser.ts'
+import { type LibyamlFailure, libyamlMessage } from '../../base/go/yaml-error.ts'
+import type { LibyamlDocument } from '../../base/go/yaml-node.ts'
+import { readLibyaml } from '../../base/go/yaml-parse.ts'
 import { lineCount, placeAt, sourceText } from '../../base/text/source.ts'
 import {
   fitDocument,

@@ -3,7 +3,8 @@ import type {
   LibyamlEntry,
   LibyamlNode,
   LibyamlScalar,
-} from '../../base/go/libyaml-parser.ts'
+} from '../../base/go/yaml-node.ts'
+import { MAX_DEPTH } from '../../base/go/yaml-node.ts'
 import {
   brokenPromise,
   isBinary,
@@ -54,7 +55,7 @@ const MAX_NODES = 100_000
  */
 export function fitDocument(document: LibyamlDocument, schema: StructSchema): Fitted {
   if (document.root === null) return { value: EMPTY, problem: undefined }
-  const fitting: Fitting = { document, open: new Set(), count: 0, problem: undefined }
+  const fitting: Fitting = { document, open: new Set(), count: 0, depth: 0, problem: undefined }
   const typed = fitNode(fitting, document.root, schema, undefined)
   const value = typed?.kind === 'struct' && fitting.problem === undefined ? typed : EMPTY
   return { value, problem: fitting.problem }
@@ -65,6 +66,7 @@ interface Fitting {
   /** Names of the aliases that are being followed. */
   readonly open: Set<string>
   count: number
+  depth: number
   problem: string | undefined
 }
 
@@ -76,8 +78,21 @@ function fitNode(
   earlier: Typed | undefined,
 ): Typed | undefined {
   fitting.count += 1
-  if (fitting.count > MAX_NODES) fitting.problem ??= 'document contains excessive aliasing'
+  if (fitting.count > MAX_NODES || fitting.depth > MAX_DEPTH)
+    fitting.problem ??= 'document contains excessive aliasing'
   if (fitting.problem !== undefined) return undefined
+  fitting.depth += 1
+  const typed = fitContent(fitting, node, schema, earlier)
+  fitting.depth -= 1
+  return typed
+}
+
+function fitContent(
+  fitting: Fitting,
+  node: LibyamlNode,
+  schema: Schema,
+  earlier: Typed | undefined,
+): Typed | undefined {
   switch (node.kind) {
     case 'alias':
       return followed(fitting, node.name, (target) => fitNode(fitting, target, schema, earlier))

@@ -5,14 +5,15 @@ import {
   resolveGoYaml,
   shortTag,
 } from '../../base/go/go-yaml-scalar.ts'
-import type { Mark } from '../../base/go/libyaml-error.ts'
+import { goQuote } from '../../base/go/quote.ts'
 import type {
   LibyamlDocument,
   LibyamlEntry,
   LibyamlNode,
   LibyamlScalar,
-} from '../../base/go/libyaml-parser.ts'
-import { goQuote } from '../../base/go/quote.ts'
+  Mark,
+} from '../../base/go/yaml-node.ts'
+import { MAX_DEPTH } from '../../base/go/yaml-node.ts'
 import { textOfBytes } from '../../base/text/utf8.ts'
 import type { Typed, TypedStruct } from '../cloudinit/decode.ts'
 import { type ButaneStruct, type ButaneType, goTypeName } from './butane-type.ts'
@@ -43,6 +44,7 @@ interface Decoding {
   /** Names of the aliases that are being followed. */
   readonly open: Set<string>
   count: number
+  mergeDepth: number
 }
 
 /** Ends the decoding at once; never leaves `decodeGoYaml`. */
@@ -66,7 +68,14 @@ export function decodeGoYaml(
 ): DecodeResult {
   const { root } = document
   if (root === null) return { kind: 'decoded', value: EMPTY }
-  const decoding: Decoding = { document, packageName, misfits: [], open: new Set(), count: 0 }
+  const decoding: Decoding = {
+    document,
+    packageName,
+    misfits: [],
+    open: new Set(),
+    count: 0,
+    mergeDepth: 0,
+  }
   try {
     const decoded = decode(decoding, root, schema)
     const value = decoded?.kind === 'struct' ? decoded : EMPTY
@@ -86,10 +95,7 @@ function formatMisfits(misfits: readonly Misfit[]): string {
 
 /** Undefined when the value is null or does not fit. */
 function decode(decoding: Decoding, node: LibyamlNode, type: ButaneType): Typed | undefined {
-  decoding.count += 1
-  if (decoding.count > MAX_NODES) {
-    throw new DecodeStop('yaml: document contains excessive aliasing')
-  }
+  countNode(decoding)
   switch (node.kind) {
     case 'alias':
       return followed(decoding, node, (target) => decode(decoding, target, type))
@@ -102,6 +108,13 @@ function decode(decoding: Decoding, node: LibyamlNode, type: ButaneType): Typed 
       if (type.kind === 'struct') return decodeStruct(decoding, node.entries, type)
       tell(decoding, node, '!!map', type)
       return undefined
+  }
+}
+
+function countNode(decoding: Decoding): void {
+  decoding.count += 1
+  if (decoding.count > MAX_NODES || decoding.mergeDepth > MAX_DEPTH) {
+    throw new DecodeStop('yaml: document contains excessive aliasing')
   }
 }
 
@@ -247,7 +260,10 @@ function mergeMap(decoding: Decoding, node: LibyamlNode, filling: Filling): void
   if (node.kind !== 'map') {
     throw new DecodeStop('yaml: map merge requires map or sequence of maps as the value')
   }
+  countNode(decoding)
+  decoding.mergeDepth += 1
   if (!hasDuplicates(decoding, node.entries)) fillStruct(decoding, node.entries, filling)
+  decoding.mergeDepth -= 1
 }
 
 function tell(decoding: Decoding, node: LibyamlNode, tag: string, type: ButaneType): void {

@@ -1,5 +1,9 @@
-import { type Mark, START } from '../../base/go/libyaml-error.ts'
-import type { LibyamlDocument, LibyamlNode } from '../../base/go/libyaml-parser.ts'
+import {
+  type LibyamlDocument,
+  type LibyamlNode,
+  type Mark,
+  START,
+} from '../../base/go/yaml-node.ts'
 
 /** Names and positions from the root: `systemd`, `units`, 0, `name`. */
 export type ButanePath = readonly (string | number)[]

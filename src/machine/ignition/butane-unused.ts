@@ -1,4 +1,4 @@
-import type { LibyamlDocument } from '../../base/go/libyaml-parser.ts'
+import type { LibyamlDocument } from '../../base/go/yaml-node.ts'
 import type { TypedStruct } from '../cloudinit/decode.ts'
 import { type ButaneEntry, formatPath, keyText, nodeAt } from './butane-report.ts'
 import type { ButaneStruct } from './butane-type.ts'

@@ -1,6 +1,6 @@
-import { GO_YAML_3 } from '../../base/go/libyaml-dialect.ts'
-import { goYaml3Message } from '../../base/go/libyaml-error.ts'
-import { type LibyamlDocument, readLibyaml } from '../../base/go/libyaml-parser.ts'
+import { goYaml3Message } from '../../base/go/yaml-error.ts'
+import type { LibyamlDocument } from '../../base/go/yaml-node.ts'
+import { readLibyaml } from '../../base/go/yaml-parse.ts'
 import { type TypedStruct, textOf } from '../cloudinit/decode.ts'
 import { checkSource } from './butane-check.ts'
 import { decodeGoYaml } from './butane-decode.ts'
@@ -75,7 +75,7 @@ export interface ButaneTranslation {
  * Source: Butane 0.19.0, config/config.go, TranslateBytes; config/util/util.go, TranslateBytes.
  */
 export function translateButane(text: string): ButaneTranslation {
-  const document = readLibyaml(text, GO_YAML_3)
+  const document = readLibyaml(text, 'v3')
   if (document.kind === 'failed') {
     return failed(`Error unmarshaling yaml: ${goYaml3Message(document)}`)
   }

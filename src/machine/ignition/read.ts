@@ -1,6 +1,6 @@
 import { complaintPosition, jsonComplaint } from '../../base/go/json-syntax.ts'
-import { GO_YAML_3 } from '../../base/go/libyaml-dialect.ts'
-import { type LibyamlDocument, readLibyaml } from '../../base/go/libyaml-parser.ts'
+import type { LibyamlDocument } from '../../base/go/yaml-node.ts'
+import { readLibyaml } from '../../base/go/yaml-parse.ts'
 import { placeAt, sourceText } from '../../base/text/source.ts'
 import type { Typed, TypedStruct } from '../cloudinit/decode.ts'
 import { type ButaneEntry, type ButanePath, entryMark, formatEntry } from './butane-report.ts'
@@ -57,7 +57,7 @@ export function readIgnition(written: string): IgnitionReading {
   if (generation === undefined) return refused('unsupported config version')
   const schema = asOf(BUTANE, generation)
   // JSON is YAML, too: its reader knows where everything stands.
-  const document = readLibyaml(text, GO_YAML_3)
+  const document = readLibyaml(text, 'v3')
   if (document.kind === 'failed') return refused(document.problem)
   try {
     const config = fitStruct(value, withoutButane(schema), [])

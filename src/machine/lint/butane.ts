@@ -1,7 +1,6 @@
 import type { Issue } from '../../base/errors.ts'
-import { GO_YAML_3 } from '../../base/go/libyaml-dialect.ts'
-import type { Mark } from '../../base/go/libyaml-error.ts'
-import { type LibyamlDocument, readLibyaml } from '../../base/go/libyaml-parser.ts'
+import type { LibyamlDocument, Mark } from '../../base/go/yaml-node.ts'
+import { readLibyaml } from '../../base/go/yaml-parse.ts'
 import type { IssueText } from '../../base/text/source.ts'
 import {
   issueAt,
@@ -53,7 +52,7 @@ export function lintButane(file: string, text: string, options: ButaneLintOption
   const older = olderTranspiler(source)
   if (older !== undefined) return [older]
   const { parsed, issues } = readMending(source)
-  const document = readLibyaml(parsed.text, GO_YAML_3)
+  const document = readLibyaml(parsed.text, 'v3')
   if (document.kind === 'document') {
     lintDocument({ source, parsed, document, issues, options })
   }
@@ -209,7 +208,7 @@ function readMending(source: SourceText): Mended {
   // A byte order mark would become part of the first key.
   let parsed = sourceText(source.file, source.text.replace(/^\ufeff/, ''))
   for (let round = 0; round < MOST_MENDED; round += 1) {
-    const document = readLibyaml(parsed.text, GO_YAML_3)
+    const document = readLibyaml(parsed.text, 'v3')
     if (document.kind !== 'failed') break
     const issue = explainFailure(parsed, document, belongs)
     const { line = 1, column = 1, code, message, hint } = issue
@@ -221,7 +220,7 @@ function readMending(source: SourceText): Mended {
 }
 
 function failedLine(text: string): number {
-  const document = readLibyaml(text, GO_YAML_3)
+  const document = readLibyaml(text, 'v3')
   if (document.kind !== 'failed') return Number.POSITIVE_INFINITY
   return (document.at ?? document.context)?.line ?? 0
 }

@@ -1,4 +1,4 @@
-import type { LibyamlNode } from '../../base/go/libyaml-parser.ts'
+import type { LibyamlNode } from '../../base/go/yaml-node.ts'
 import type { IssueText } from '../../base/text/source.ts'
 import { entriesOf, itemsOf, type Lint, note, textAt, valueAt } from './node.ts'
 

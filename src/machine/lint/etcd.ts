@@ -1,5 +1,5 @@
-import type { LibyamlNode } from '../../base/go/libyaml-parser.ts'
 import { parseRequestUri, splitHostPort } from '../../base/go/url.ts'
+import type { LibyamlNode } from '../../base/go/yaml-node.ts'
 import { followAlias } from '../../base/go/yaml-value.ts'
 import { quoteShort } from '../../base/text/source.ts'
 import { entriesOf, type Lint, note, textAt, valueAt } from './node.ts'

@@ -1,4 +1,4 @@
-import type { LibyamlNode } from '../../base/go/libyaml-parser.ts'
+import type { LibyamlNode } from '../../base/go/yaml-node.ts'
 import { resolveScalar } from '../../base/go/yaml-scalar.ts'
 import { followAlias } from '../../base/go/yaml-value.ts'
 import { quoteShort } from '../../base/text/source.ts'

@@ -1,5 +1,5 @@
 import type { Issue } from '../../base/errors.ts'
-import { readLibyaml } from '../../base/go/libyaml-parser.ts'
+import { readLibyaml } from '../../base/go/yaml-parse.ts'
 import {
   excerptAt,
   type Place,

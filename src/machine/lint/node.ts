@@ -1,6 +1,5 @@
 import type { Issue } from '../../base/errors.ts'
-import type { Mark } from '../../base/go/libyaml-error.ts'
-import type { LibyamlDocument, LibyamlNode } from '../../base/go/libyaml-parser.ts'
+import type { LibyamlDocument, LibyamlNode, Mark } from '../../base/go/yaml-node.ts'
 import { effectiveEntries, followAlias } from '../../base/go/yaml-value.ts'
 import type { IssueText } from '../../base/text/source.ts'
 import { type Place, placeAt, type SourceText } from '../../base/text/source.ts'

@@ -1,8 +1,9 @@
 import type { Issue } from '../../base/errors.ts'
 import { decodeContent } from '../../base/go/decode-content.ts'
 import { isPacked } from '../../base/go/gunzip.ts'
-import type { LibyamlFailure, Mark } from '../../base/go/libyaml-error.ts'
-import { type LibyamlDocument, readLibyaml } from '../../base/go/libyaml-parser.ts'
+import type { LibyamlFailure } from '../../base/go/yaml-error.ts'
+import type { LibyamlDocument, Mark } from '../../base/go/yaml-node.ts'
+import { readLibyaml } from '../../base/go/yaml-parse.ts'
 import {
   type IssueText,
   issueAt,
@@ -77,29 +78,29 @@ export function explainFailure(
 ): Issue {
   const at = failure.at ?? failure.context
   const place = placeOf(source, at)
-  if (/^unknown anchor/.test(failure.problem)) return unknownAlias(source, failure.problem)
+  if (failure.code === 'unknown-anchor') return unknownAlias(source, failure.problem)
   const tab = tabBefore(source, place.line)
-  if (tab !== undefined && /tab|cannot start any token|could not find/.test(failure.problem)) {
+  if (tab !== undefined && TAB_SYMPTOMS.has(failure.code)) {
     return issueAt(source, tab, TAB)
   }
-  switch (failure.problem) {
-    case 'did not find expected key':
-    case "did not find expected '-' indicator":
-    case 'did not find expected <document start>':
-    case 'block sequence entries are not allowed in this context':
+  switch (failure.code) {
+    case 'expected-key':
+    case 'expected-entry':
+    case 'expected-document':
+    case 'unexpected-entry':
       return badIndentation(source, place.line, belongs)
-    case 'mapping values are not allowed in this context':
+    case 'unexpected-value':
       return misplacedColon(source, place, belongs)
-    case "could not find expected ':'":
+    case 'missing-colon':
       return missingColon(source, placeOf(source, failure.context ?? at).line)
-    case 'found unexpected end of stream':
+    case 'unclosed-quote':
       return openQuote(source, failure, place)
-    case "did not find expected ',' or ']'":
-    case "did not find expected ',' or '}'":
+    case 'unclosed-list':
+    case 'unclosed-map':
       return openBracket(source, failure, place)
-    case 'found character that cannot start any token':
+    case 'unexpected-character':
       return needsQuotes(source, place)
-    case "found unexpected ':'":
+    case 'colon-in-flow':
       return colonInBrackets(source, place)
     default:
       return issueAt(source, place, {
@@ -121,6 +122,13 @@ const TAB: IssueText = {
   hint: 'Replace each tab by two blanks.',
   note: 'this is a tab',
 }
+
+const TAB_SYMPTOMS: ReadonlySet<LibyamlFailure['code']> = new Set([
+  'tab-after-scalar',
+  'tab-in-block-scalar',
+  'unexpected-character',
+  'missing-colon',
+])
 
 function tabBefore(source: SourceText, line: number): Place | undefined {
   for (const candidate of [line, line - 1]) {
@@ -274,7 +282,7 @@ function openQuote(source: SourceText, failure: LibyamlFailure, place: Place): I
 function openBracket(source: SourceText, failure: LibyamlFailure, place: Place): Issue {
   const { context } = failure
   const at = context === undefined ? place : placeOf(source, context)
-  const close = failure.problem.endsWith("']'") ? ']' : '}'
+  const close = failure.code === 'unclosed-list' ? ']' : '}'
   return issueAt(source, at, {
     code: 'CLOUD_CONFIG_BRACKET',
     message: `A bracket is opened here, and before line ${place.line} neither "," nor "${close}" follows its values.`,

@@ -1,4 +1,4 @@
-import { readLibyaml } from '../../base/go/libyaml-parser.ts'
+import { readLibyaml } from '../../base/go/yaml-parse.ts'
 import { documentValue } from '../../base/go/yaml-value.ts'
 import { lineText, type Place, type SourceText, sourceText } from '../../base/text/source.ts'
 import { type Belongs, indentShift } from '../../base/text/yaml-indentation.ts'

@@ -1,4 +1,4 @@
-import type { LibyamlNode } from '../../base/go/libyaml-parser.ts'
+import type { LibyamlNode } from '../../base/go/yaml-node.ts'
 import { resolveScalar } from '../../base/go/yaml-scalar.ts'
 import { lineText, quoteShort } from '../../base/text/source.ts'
 import { textTroubles } from './butane-units.ts'

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { formatIssue } from '../../../src/base/errors.ts'
-import { readLibyaml } from '../../../src/base/go/libyaml-parser.ts'
+import { readLibyaml } from '../../../src/base/go/yaml-parse.ts'
 import { sourceText } from '../../../src/base/text/source.ts'
 import { provision } from '../../../src/machine/cloudinit/apply-user-data.ts'
 import { findAddresses, substitute } from '../../../src/machine/cloudinit/substitution.ts'

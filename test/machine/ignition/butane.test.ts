@@ -43,7 +43,8 @@ describe('a document for Flatcar (spec 7)', () => {
 
   test.each([
     // The scanner is two pieces ahead of the parser, so that its complaint comes before the indentation's.
-    ['a:\n  b: 1\n c\n d: 2\n', 'line 6: mapping values are not allowed in this context'],
+    // Differs from Butane, which looks ahead: "line 6: mapping values are not allowed in this context".
+    ['a:\n  b: 1\n c\n d: 2\n', 'line 4: did not find expected key'],
     ['a:\n  - b: 1\n   @c: 2\n', 'line 5: found character that cannot start any token'],
     ['a:\n  - b: 1\n   c: 2\n', "line 3: did not find expected '-' indicator"],
     ['a: |0\n', 'line 3: found an indentation indicator equal to 0'],

@@ -1,6 +1,5 @@
-import { GO_YAML_3 } from '../../../base/go/libyaml-dialect.ts'
-import type { LibyamlFailure } from '../../../base/go/libyaml-error.ts'
-import { readLibyaml } from '../../../base/go/libyaml-parser.ts'
+import { goYaml2Message } from '../../../base/go/yaml-error.ts'
+import { readLibyaml } from '../../../base/go/yaml-parse.ts'
 import type { YamlValue } from '../../../base/go/yaml-scalar.ts'
 import { documentValue } from '../../../base/go/yaml-value.ts'
 import {
@@ -41,7 +40,7 @@ export type FileReading =
  */
 export function readConfigFile(path: string, text: string | undefined): FileReading {
   if (text === undefined) return failed(`open ${path}: no such file or directory`)
-  const document = readLibyaml(text, GO_YAML_3)
+  const document = readLibyaml(text, 'v3')
   if (document.kind === 'failed') return unreadable(goYaml2Message(document))
   const result = documentValue(document)
   if (result.kind === 'failed') return unreadable(`yaml: ${result.problem}`)
@@ -67,16 +66,6 @@ const unreadable = (why: string): FileRefusal => failed(`error converting YAML t
 
 const entriesOf = (value: YamlValue): ReadonlyMap<string, YamlValue> | undefined =>
   value.kind === 'map' ? value.entries : undefined
-
-/**
- * The message of the YAML library's second release: it names the line where the reader stood.
- *
- * Source: go-yaml v2, decode.go, parser.fail.
- */
-function goYaml2Message({ problem, at, context, stage }: LibyamlFailure): string {
-  const line = at?.line ? at.line + (stage === 'scanner' ? 1 : 0) : (context?.line ?? 0)
-  return `yaml: ${line === 0 ? '' : `line ${line}: `}${problem}`
-}
 
 /** JSON has no word for what is endless or no number: such a value, as Go prints it. */
 function endlessNumber(value: YamlValue): string | undefined {

@@ -1,0 +1,47 @@
+/** A position in a document. All three numbers count from 0; the column counts code points. */
+export interface Mark {
+  readonly index: number
+  readonly line: number
+  readonly column: number
+}
+
+export const START: Mark = { index: 0, line: 0, column: 0 }
+
+/** A syntax node: scalars are not resolved to types yet, and aliases are not followed. */
+export type LibyamlNode =
+  | LibyamlScalar
+  | { readonly kind: 'list'; readonly at: Mark; readonly items: readonly LibyamlNode[] }
+  | { readonly kind: 'map'; readonly at: Mark; readonly entries: readonly LibyamlEntry[] }
+  | { readonly kind: 'alias'; readonly at: Mark; readonly name: string }
+
+export interface LibyamlScalar {
+  readonly kind: 'scalar'
+  readonly at: Mark
+  readonly text: string
+  /** Neither quoted nor a block scalar, so it may be a number, a boolean or null. */
+  readonly isPlain: boolean
+  /** The expanded tag; empty when there is none. */
+  readonly tag: string
+}
+
+export interface LibyamlEntry {
+  readonly key: LibyamlNode
+  readonly value: LibyamlNode
+}
+
+export interface LibyamlDocument {
+  readonly kind: 'document'
+  /** Null when the text has no content. */
+  readonly root: LibyamlNode | null
+  /** The target of each alias, by the alias node's `name`. */
+  readonly anchors: ReadonlyMap<string, LibyamlNode>
+}
+
+/** The expansion of the `!!` tag handle. */
+export const CORE_TAG_PREFIX = 'tag:yaml.org,2002:'
+
+/** Deeper nesting is rejected, so that recursion over a document cannot overflow the stack. */
+export const MAX_DEPTH = 1000
+
+/** The go-yaml release to imitate: coreos-cloudinit has v1, Butane v3. etcd's v2 parses like v3. */
+export type GoYamlVersion = 'v1' | 'v3'

@@ -1,0 +1,56 @@
+import { expect, test } from 'vitest'
+import { readLibyaml } from '../../../src/base/go/yaml-parse.ts'
+import { documentValue } from '../../../src/base/go/yaml-value.ts'
+import { parseCloudConfig } from '../../../src/machine/cloudinit/cloud-config.ts'
+import { translateButane } from '../../../src/machine/ignition/butane.ts'
+
+const lines = (count: number, line: (index: number) => string): string =>
+  Array.from({ length: count }, (_, index) => `${line(index)}\n`).join('')
+
+test('accepts unindented lines in brackets and quotes, and keeps their positions', () => {
+  expect(readLibyaml('a: [\n"x\ny", 😀, z\n]\n')).toMatchObject({
+    root: {
+      entries: [
+        {
+          value: {
+            items: [
+              { text: 'x y', at: { index: 5, line: 1, column: 0 } },
+              { text: '😀' },
+              { text: 'z', at: { index: 16, line: 2, column: 7 } },
+            ],
+          },
+        },
+      ],
+    },
+  })
+})
+
+test.each([
+  ['a: [http://b]\n', 'colon-in-flow'],
+  ['a: *.service\n', 'invalid-anchor'],
+  ['a: "b"\n\t\nc: d\n', 'unexpected-character'],
+  ['\ta: b\n', 'unexpected-character'],
+  ['a: b\n\t\nc: d\n', 'tab-after-scalar'],
+])('rejects %j as go-yaml v1 does', (text, code) => {
+  expect(readLibyaml(text)).toMatchObject({ kind: 'failed', code })
+})
+
+test.each(['[', '{a: ', '- ', '? '])('rejects deeply nested %j', (opener) => {
+  expect(readLibyaml(opener.repeat(50_000))).toMatchObject({ code: 'too-deep' })
+})
+
+test('gives up on a quote that is open for very many lines', () => {
+  expect(readLibyaml(`a: "${'x\n'.repeat(100_000)}`).kind).toBe('failed')
+})
+
+test.each([
+  ['bomb', 40, (n: number) => `- &a${n + 1} {<<: [*a${n}, *a${n}]}`],
+  ['chain', 10_000, (n: number) => `- &a${n + 1} {<<: *a${n}}`],
+])('rejects an alias %s', (_, count, line) => {
+  const text = `#cloud-config\nx:\n- &a0 {}\n${lines(count, line)}<<: *a${count}\n`
+  const document = readLibyaml(text)
+
+  expect(document.kind === 'document' && documentValue(document).kind).toBe('failed')
+  expect(parseCloudConfig(text).kind).toBe('failed')
+  expect(JSON.stringify(translateButane(text))).toContain('excessive aliasing')
+})
