@@ -52,39 +52,16 @@ export function decodeBase64(text: string): DecodedContent {
   return { kind: 'decoded', content }
 }
 
-/**
- * Position of the first character that is out of place; undefined when there is none. A group of four that
- * the text leaves open is wrong where it would begin if there were no line ends.
- *
- * Source: Go, encoding/base64/base64.go, decodeQuantum.
- */
+/** Digits, then as much padding as a final group of two or three digits could have (RFC 4648). */
+const LAYOUT = /^([A-Za-z0-9+/\r\n]*)(=[\r\n]*)?(=[\r\n]*)?/
+
+/** The offset in Go's "illegal base64 data" error; undefined for valid Base64. */
 function wrongPosition(text: string): number | undefined {
-  let digits = 0
-  for (let at = 0; at < text.length; at += 1) {
-    const character = text.charAt(at)
-    if (character === '\n' || character === '\r') continue
-    if (character === '=') return wrongPadding(text, at, digits % 4)
-    if (!ALPHABET.includes(character)) return at
-    digits += 1
-  }
-  return digits % 4 === 0 ? undefined : text.length - (digits % 4)
-}
-
-/** What is wrong from the first `=` on, which stands behind so many digits of its group. */
-function wrongPadding(text: string, start: number, digits: number): number | undefined {
-  if (digits < 2) return start
-  let end = nextPosition(text, start + 1)
-  if (digits === 2) {
-    if (end === text.length) return end
-    if (text.charAt(end) !== '=') return end - 1
-    end = nextPosition(text, end + 1)
-  }
-  return end < text.length ? end : undefined
-}
-
-/** The next character that is no line end; the length of the text when there is none. */
-function nextPosition(text: string, from: number): number {
-  let at = from
-  while (text.charAt(at) === '\n' || text.charAt(at) === '\r') at += 1
-  return at
+  const [, body = '', first = '', second = ''] = LAYOUT.exec(text) ?? []
+  const leftover = body.replace(/[\r\n]/g, '').length % 4
+  if (body === text) return leftover === 0 ? undefined : text.length - leftover
+  if (first === '' || leftover < 2) return body.length
+  const end = body.length + first.length + (leftover === 2 ? second.length : 0)
+  if (leftover === 2 && second === '') return end === text.length ? end : end - 1
+  return end === text.length ? undefined : end
 }

@@ -26,7 +26,8 @@ function decimal(us: number, unit: number): string {
   return fraction === '' ? whole : `${whole}.${fraction}`
 }
 
-const UNITS: ReadonlySet<string> = new Set(['ns', 'us', 'µs', 'μs', 'ms', 's', 'm', 'h'])
+/** Splits an unsigned duration into numbers and their units; either may be empty or malformed. */
+const TERM = /(?=.)(\d*\.?\d*)([^\d.]*)/gs
 
 /**
  * Why a text is no span to Go, in its words; undefined when it is one.
@@ -34,19 +35,24 @@ const UNITS: ReadonlySet<string> = new Set(['ns', 'us', 'µs', 'μs', 'ms', 's',
  * Source: Go 1.19, time/format.go, ParseDuration.
  */
 export function durationComplaint(text: string): string | undefined {
-  const quoted = goQuote(text)
-  let rest = text.replace(/^[+-]/, '')
-  if (rest === '0') return undefined
-  if (rest === '') return `time: invalid duration ${quoted}`
-  while (rest !== '') {
-    const count = /^(?:\d+\.?\d*|\.\d+)/.exec(rest)?.[0]
-    if (count === undefined) return `time: invalid duration ${quoted}`
-    const [unit = ''] = /^[^\d.]*/.exec(rest.slice(count.length)) ?? []
-    if (unit === '') return `time: missing unit in duration ${quoted}`
-    if (!UNITS.has(unit)) return `time: unknown unit ${goQuote(unit)} in duration ${quoted}`
-    rest = rest.slice(count.length + unit.length)
-  }
-  return undefined
+  if (/^[+-]?0$/.test(text)) return undefined
+  const terms = splitTerms(text)
+  const invalid = terms.find(
+    ({ count, unit }) => Number.isNaN(count) || !Object.hasOwn(UNIT_US, unit),
+  )
+  if (terms.length > 0 && invalid === undefined) return undefined
+  const duration = `duration ${goQuote(text)}`
+  if (invalid === undefined || Number.isNaN(invalid.count)) return `time: invalid ${duration}`
+  const problem = invalid.unit === '' ? 'missing unit' : `unknown unit ${goQuote(invalid.unit)}`
+  return `time: ${problem} in ${duration}`
+}
+
+function splitTerms(text: string): { count: number; unit: string }[] {
+  const terms = text.replace(/^[+-]/, '').matchAll(TERM)
+  return Array.from(terms, ([, count = '', unit = '']) => ({
+    count: Number.parseFloat(count),
+    unit,
+  }))
 }
 
 const UNIT_US: Readonly<Record<string, number>> = {
@@ -63,9 +69,9 @@ const UNIT_US: Readonly<Record<string, number>> = {
 /** The span that a text names, in whole microseconds; undefined when it is none to Go. */
 export function parseGoDuration(text: string): number | undefined {
   if (durationComplaint(text) !== undefined) return undefined
-  let us = 0
-  for (const [, count, unit = ''] of text.matchAll(/([\d.]+)([^\d.+-]+)/g)) {
-    us += Number(count) * (UNIT_US[unit] ?? 0)
-  }
+  const us = splitTerms(text).reduce(
+    (sum, { count, unit }) => sum + count * (UNIT_US[unit] ?? 0),
+    0,
+  )
   return Math.round(text.startsWith('-') ? -us : us)
 }

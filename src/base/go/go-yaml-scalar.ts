@@ -1,5 +1,5 @@
-import { parseGoFloat, parseGoInteger } from './number.ts'
 import { CORE_TAG_PREFIX, type LibyamlScalar } from './yaml-node.ts'
+import { implicitValue } from './yaml-types.ts'
 
 /** What a scalar means to Go's YAML library: its short tag, and its value where that is not the text. */
 export type GoYamlScalar =
@@ -13,24 +13,8 @@ export type ScalarResult =
   /** A tag that promises what the text does not hold. */
   | { readonly kind: 'failed'; readonly message: string }
 
-const RESOLVABLE = new Set(['!!str', '!!bool', '!!int', '!!float', '!!null', '!!timestamp'])
-
-const WORDS: ReadonlyMap<string, GoYamlScalar> = new Map([
-  ...words(['true', 'True', 'TRUE'], { kind: 'bool', tag: '!!bool', value: true }),
-  ...words(['false', 'False', 'FALSE'], { kind: 'bool', tag: '!!bool', value: false }),
-  ...words(['', '~', 'null', 'Null', 'NULL'], { kind: 'null', tag: '!!null' }),
-  ...words(['.nan', '.NaN', '.NAN'], float(Number.NaN)),
-  ...words(['.inf', '.Inf', '.INF', '+.inf', '+.Inf', '+.INF'], float(Number.POSITIVE_INFINITY)),
-  ...words(['-.inf', '-.Inf', '-.INF'], float(Number.NEGATIVE_INFINITY)),
-])
-
-function words(texts: readonly string[], scalar: GoYamlScalar): [string, GoYamlScalar][] {
-  return texts.map((text) => [text, scalar])
-}
-
-function float(value: number): GoYamlScalar {
-  return { kind: 'number', tag: '!!float', value }
-}
+/** Tags that the text must agree with. Any other tag makes the scalar a string. */
+const CHECKED_TAGS = new Set(['!!bool', '!!int', '!!float', '!!null', '!!timestamp'])
 
 /** A tag as messages have it: `!!int`; a tag of one's own stays as it is written. */
 export function shortTag(tag: string): string {
@@ -43,33 +27,34 @@ export function shortTag(tag: string): string {
  *
  * Source: go-yaml v3.0.1, resolve.go, resolve; decode.go, indicatedString.
  */
-export function resolveGoYaml({ text, isPlain, tag: given }: LibyamlScalar): ScalarResult {
-  const tag = given === '!' ? '' : shortTag(given)
-  if (tag === '' && !isPlain) return resolved({ kind: 'string', tag: '!!str' })
-  if (tag !== '' && !RESOLVABLE.has(tag)) return resolved({ kind: 'string', tag })
-  if (tag === '!!str') return resolved({ kind: 'string', tag })
-  const scalar = resolvePlain(text, tag === '' || tag === '!!timestamp')
-  if (tag === '' || scalar.tag === tag) return resolved(scalar)
-  if (tag === '!!float' && scalar.kind === 'number') return resolved(float(scalar.value))
-  const message = `yaml: cannot decode ${scalar.tag} \`${text}\` as a ${tag}`
-  return { kind: 'failed', message }
+export function resolveGoYaml({ text, isPlain, tag }: LibyamlScalar): ScalarResult {
+  const inferred = inferType(text)
+  const implied = isPlain ? inferred.tag : '!!str'
+  const declared = tag === '' || tag === '!' ? implied : shortTag(tag)
+  if (!CHECKED_TAGS.has(declared))
+    return { kind: 'scalar', scalar: { kind: 'string', tag: declared } }
+  const scalar: GoYamlScalar =
+    inferred.kind === 'number' && declared === '!!float' ? { ...inferred, tag: declared } : inferred
+  if (scalar.tag === declared) return { kind: 'scalar', scalar }
+  const found = scalar.tag === '!!timestamp' ? '!!str' : scalar.tag
+  return { kind: 'failed', message: `yaml: cannot decode ${found} \`${text}\` as a ${declared}` }
 }
 
-const resolved = (scalar: GoYamlScalar): ScalarResult => ({ kind: 'scalar', scalar })
-
-function resolvePlain(text: string, maybeTimestamp: boolean): GoYamlScalar {
-  const word = WORDS.get(text)
-  if (word !== undefined) return word
-  if (!/^[-+.0-9]/.test(text)) return text === '<<' ? { kind: 'string', tag: '!!merge' } : STRING
-  if (maybeTimestamp && isTimestamp(text)) return { kind: 'string', tag: '!!timestamp' }
-  const plain = text.startsWith('.') ? text : text.replaceAll('_', '')
-  const int = parseGoInteger(plain, true)
-  if (int !== undefined) return { kind: 'number', tag: '!!int', value: int }
-  const value = parseGoFloat(plain)
-  return value === undefined ? STRING : float(value)
+function inferType(text: string): GoYamlScalar {
+  const implicit = implicitValue(text, 'v3')
+  switch (implicit?.kind) {
+    case 'null':
+      return { kind: 'null', tag: '!!null' }
+    case 'bool':
+      return { ...implicit, tag: '!!bool' }
+    case 'int':
+    case 'float':
+      return { kind: 'number', tag: `!!${implicit.kind}`, value: implicit.value }
+    case undefined:
+      if (text === '<<') return { kind: 'string', tag: '!!merge' }
+      return { kind: 'string', tag: isTimestamp(text) ? '!!timestamp' : '!!str' }
+  }
 }
-
-const STRING: GoYamlScalar = { kind: 'string', tag: '!!str' }
 
 const TIMESTAMP =
   /^(\d{4})-(\d{1,2})-(\d{1,2})([Tt ](\d{1,2}):(\d{1,2}):(\d{1,2})(\.\d+)?(Z|[-+]\d{2}:\d{2})?)?$/
@@ -87,9 +72,6 @@ function isTimestamp(text: string): boolean {
   return isDay && hour < 24 && minute < 60 && second < 60
 }
 
-const TRUE_WORDS = new Set(['y', 'Y', 'yes', 'Yes', 'YES', 'on', 'On', 'ON'])
-const FALSE_WORDS = new Set(['n', 'N', 'no', 'No', 'NO', 'off', 'Off', 'OFF'])
-
 /**
  * What a boolean field makes of a scalar: also of `yes`, `off` and the like, even in quotes. Undefined
  * when it refuses it.
@@ -99,6 +81,6 @@ const FALSE_WORDS = new Set(['n', 'N', 'no', 'No', 'NO', 'off', 'Off', 'OFF'])
 export function booleanOf(scalar: GoYamlScalar, text: string): boolean | undefined {
   if (scalar.kind === 'bool') return scalar.value
   if (scalar.kind !== 'string') return undefined
-  if (TRUE_WORDS.has(text)) return true
-  return FALSE_WORDS.has(text) ? false : undefined
+  const implicit = implicitValue(text, 'v1')
+  return implicit?.kind === 'bool' ? implicit.value : undefined
 }

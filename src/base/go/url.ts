@@ -37,10 +37,9 @@ export type GoEra = 'unquoted' | 'quoted'
  *
  * Source: Go 1.3 to 1.14, net/url/url.go, Parse.
  */
-export const parseUrl = rememberLast((text: string): UrlResult => {
-  const hash = text.indexOf('#')
-  return parse(text, hash === -1 ? text : text.slice(0, hash), false)
-})
+export const parseUrl = rememberLast(
+  (text: string): UrlResult => toResult(text, splitUri(text.replace(/#.*/s, ''), 'reference')),
+)
 
 /**
  * Reads a URL as it stands in a request: with a scheme, or a path that starts with a slash.
@@ -48,7 +47,7 @@ export const parseUrl = rememberLast((text: string): UrlResult => {
  * Source: Go, net/url/url.go, ParseRequestURI.
  */
 export function parseRequestUri(text: string): UrlResult {
-  return parse(text, text, true)
+  return toResult(text, splitUri(text, 'request'))
 }
 
 /** The message of Go's `url.Error`: `parse :4001: missing protocol scheme`. */
@@ -65,109 +64,103 @@ export function splitHostPort(text: string): { host: string; port: number } | un
   return { host: match[1] ?? match[2] ?? '', port }
 }
 
-const failed = (url: string, reason: string): UrlResult => ({
-  kind: 'failed',
-  failure: { url, reason },
-})
-
-function parse(whole: string, text: string, isRequest: boolean): UrlResult {
-  if (/[^ -~\x80-\uffff]/.test(text))
-    return failed(whole, 'net/url: invalid control character in URL')
-  if (text === '' && isRequest) return failed(whole, 'empty url')
-  const scheme = readScheme(text)
-  if (scheme === undefined) return failed(whole, 'missing protocol scheme')
-  let rest = scheme === '' ? text : text.slice(scheme.length + 1)
-  const mark = rest.indexOf('?')
-  const query = mark === -1 ? '' : rest.slice(mark + 1)
-  if (mark !== -1) rest = rest.slice(0, mark)
-  if (!rest.startsWith('/')) {
-    // What follows the scheme without a slash is opaque to Go: it is kept, not looked into.
-    if (scheme !== '') return result(scheme, readServer(''), rest, query)
-    if (isRequest) return failed(whole, 'invalid URI for request')
-    const colon = rest.indexOf(':')
-    const slash = rest.indexOf('/')
-    if (colon !== -1 && (slash === -1 || colon < slash)) {
-      return failed(whole, 'first path segment in URL cannot contain colon')
-    }
-  }
-  return parseHierarchy(whole, rest, { scheme, query, isRequest })
-}
-
-interface Rest {
+/** The components of RFC 3986, section 3, before validation. */
+interface Components {
+  readonly form: 'reference' | 'request'
+  readonly text: string
   readonly scheme: string
+  readonly authority: Authority
+  readonly path: string
   readonly query: string
-  readonly isRequest: boolean
 }
 
-function parseHierarchy(whole: string, text: string, about: Rest): UrlResult {
-  const { scheme, query, isRequest } = about
-  const hasAuthority =
-    text.startsWith('//') && (scheme !== '' || (!isRequest && !text.startsWith('///')))
-  let path = text
-  let authority = ''
-  if (hasAuthority) {
-    const slash = text.indexOf('/', 2)
-    authority = slash === -1 ? text.slice(2) : text.slice(2, slash)
-    path = slash === -1 ? '' : text.slice(slash)
+interface Authority extends Pick<ParsedUrl, 'host' | 'port'> {
+  readonly hostPort: string
+  readonly error: string | undefined
+}
+
+/** RFC 3986, appendix B, with the scheme syntax of section 3.1 and without the fragment. */
+const URI = /^(?:([A-Za-z][A-Za-z0-9+.-]*):)?(?:\/\/([^/?]*))?([^?]*)(?:\?(.*))?$/s
+const PATH_ONLY = /^()()([^?]*)(?:\?(.*))?$/s
+
+function splitUri(text: string, form: Components['form']): Components {
+  // To Go, these leading slashes belong to the path.
+  const pattern = text.startsWith(form === 'request' ? '//' : '///') ? PATH_ONLY : URI
+  const [, scheme = '', authority = '', path = '', query = ''] = pattern.exec(text) ?? []
+  return { form, text, scheme, authority: splitAuthority(authority), path, query }
+}
+
+/** Returns Go's message when the subject breaks the rule. */
+type Rule<Subject> = (subject: Subject) => string | false | undefined
+
+function firstError<Subject>(
+  rules: readonly Rule<Subject>[],
+  subject: Subject,
+): string | undefined {
+  for (const rule of rules) {
+    const error = rule(subject)
+    if (error) return error
   }
-  const server = readServer(authority)
-  const wrong = server.wrong ?? wrongEscape(path)
-  return wrong === undefined ? result(scheme, server, path, query) : failed(whole, wrong)
+  return undefined
 }
 
-function result(scheme: string, server: UrlServer, path: string, query: string): UrlResult {
-  const { host, port, authority } = server
-  const url = { scheme: scheme.toLowerCase(), host, port, authority, path, query }
-  return { kind: 'url', url }
+const BAD_ESCAPE = /%(?![0-9A-Fa-f]{2}).{0,2}/s
+
+const URI_RULES: readonly Rule<Components>[] = [
+  ({ text }) => /[^ -~\x80-\uffff]/.test(text) && 'net/url: invalid control character in URL',
+  ({ text }) => text.startsWith(':') && 'missing protocol scheme',
+  ({ form, text }) => form === 'request' && text === '' && 'empty url',
+  ({ form, scheme, path }) =>
+    form === 'request' && scheme === '' && !path.startsWith('/') && 'invalid URI for request',
+  // RFC 3986, section 4.2.
+  ({ scheme, path }) =>
+    scheme === '' && /^[^/]*:/.test(path) && 'first path segment in URL cannot contain colon',
+  ({ authority }) => authority.error,
+  // A rootless path after a scheme, as in `localhost:4001`, is not validated.
+  ({ scheme, path }) =>
+    (scheme === '' || path.startsWith('/')) && escapeError(BAD_ESCAPE.exec(path)?.[0]),
+]
+
+const AUTHORITY_RULES: readonly Rule<{ userinfo: string; hostPort: string }>[] = [
+  ({ hostPort }) => /^\[[^\]]*$/.test(hostPort) && "missing ']' in host",
+  ({ hostPort }) => {
+    const port = (hostPort.startsWith('[') ? /^.*\](.*)/s : /(:[^:]*)$/).exec(hostPort)?.[1] ?? ''
+    return !/^(:\d*)?$/.test(port) && `invalid port "${port}" after host`
+  },
+  ({ hostPort }) => {
+    // A host may escape only non-ASCII bytes, and the percent sign before an IPv6 zone (RFC 6874).
+    const invalid = /%(?!25|[89A-Fa-f][0-9A-Fa-f]).{0,2}|[\s\\^`{|}]/s.exec(hostPort)?.[0]
+    if (invalid === undefined || invalid.startsWith('%')) return escapeError(invalid)
+    return `invalid character ${goQuote(invalid)} in host name`
+  },
+  // RFC 3986, section 3.2.1, and `@`.
+  ({ userinfo }) => /[^\w\-.~!$&'()*+,;=:%@]/.test(userinfo) && 'net/url: invalid userinfo',
+  ({ userinfo }) => escapeError(BAD_ESCAPE.exec(userinfo)?.[0]),
+]
+
+function escapeError(sequence: string | undefined): string | undefined {
+  return sequence && `invalid URL escape ${goQuote(sequence)}`
 }
 
-/** The part of a URL between two slashes and the path, and what is wrong with it. */
-interface UrlServer extends Pick<ParsedUrl, 'host' | 'port' | 'authority'> {
-  readonly wrong: string | undefined
-}
-
-/** Takes apart `user@host:port`. A cluster has few of them, and each is asked again and again. */
-const readServer = rememberSome((text: string): UrlServer => {
-  const at = text.lastIndexOf('@')
-  const user = text.slice(0, Math.max(at, 0))
-  const authority = text.slice(at + 1)
-  const colon = authority.lastIndexOf(':')
-  const hasPort = colon > authority.lastIndexOf(']')
-  const named = hasPort ? authority.slice(0, colon) : authority
-  const digits = hasPort ? authority.slice(colon + 1) : ''
-  const host = named.startsWith('[') ? named.slice(1, -1) : named
-  const port = digits === '' ? null : Number(digits)
-  return { host, port, authority, wrong: wrongHost(authority) ?? wrongUser(user) }
+/** Memoized: a cluster uses the same few authorities for every request. */
+const splitAuthority = rememberSome((text: string): Authority => {
+  const [, userinfo = '', hostPort = ''] = /^(?:(.*)@)?(.*)$/s.exec(text) ?? []
+  const [, name = hostPort, digits = ''] = /^(.*):(\d*)$/s.exec(hostPort) ?? []
+  return {
+    hostPort,
+    host: name.startsWith('[') ? name.slice(1, -1) : name,
+    port: digits === '' ? null : Number(digits),
+    error: firstError(AUTHORITY_RULES, { userinfo, hostPort }),
+  }
 })
 
-/** The scheme; empty when there is none; undefined when the text starts with its colon. */
-function readScheme(text: string): string | undefined {
-  if (text.startsWith(':')) return undefined
-  if (text.startsWith('http://')) return 'http'
-  return /^([A-Za-z][A-Za-z0-9+.-]*):/.exec(text)?.[1] ?? ''
-}
-
-function wrongHost(authority: string): string | undefined {
-  const isBracketed = authority.startsWith('[')
-  if (isBracketed && !authority.includes(']')) return "missing ']' in host"
-  const colon = authority.lastIndexOf(':')
-  const end = isBracketed ? authority.lastIndexOf(']') + 1 : colon === -1 ? authority.length : colon
-  const port = authority.slice(end)
-  if (port !== '' && !/^:\d*$/.test(port)) return `invalid port "${port}" after host`
-  // Only what is no ASCII may be escaped in a host, but for the percent sign before a zone.
-  const bad = /%(?!25|[89A-Fa-f][0-9A-Fa-f])|[\s\\^`{|}]/.exec(authority)
-  if (bad === null) return undefined
-  if (bad[0] !== '%') return `invalid character ${goQuote(bad[0])} in host name`
-  return `invalid URL escape ${goQuote(authority.slice(bad.index, bad.index + 3))}`
-}
-
-function wrongUser(user: string): string | undefined {
-  const isPlain = /^[A-Za-z0-9\-._:~!$&'()*+,;=%@]*$/.test(user)
-  return isPlain ? wrongEscape(user) : 'net/url: invalid userinfo'
-}
-
-function wrongEscape(text: string): string | undefined {
-  const bad = text.includes('%') ? /%(?![0-9A-Fa-f]{2})/.exec(text) : null
-  if (bad === null) return undefined
-  return `invalid URL escape ${goQuote(text.slice(bad.index, bad.index + 3))}`
+function toResult(original: string, components: Components): UrlResult {
+  const reason = firstError(URI_RULES, components)
+  if (reason !== undefined) return { kind: 'failed', failure: { url: original, reason } }
+  const { scheme, path, query } = components
+  const { host, port, hostPort } = components.authority
+  return {
+    kind: 'url',
+    url: { scheme: scheme.toLowerCase(), host, port, authority: hostPort, path, query },
+  }
 }

@@ -1,38 +1,13 @@
 import { decodeBase64 } from './decode-content.ts'
-import { parseAnyGoFloat, parseGoInteger } from './number.ts'
 import { CORE_TAG_PREFIX, type LibyamlScalar } from './yaml-node.ts'
+import { type ImplicitValue, implicitValue } from './yaml-types.ts'
 
 /** A value without a schema, as the validator sees it. */
 export type YamlValue =
-  | { readonly kind: 'null' }
-  | { readonly kind: 'bool'; readonly value: boolean }
-  | { readonly kind: 'int'; readonly value: number }
-  | { readonly kind: 'float'; readonly value: number }
+  | ImplicitValue
   | { readonly kind: 'string'; readonly value: string }
   | { readonly kind: 'list'; readonly items: readonly YamlValue[] }
   | { readonly kind: 'map'; readonly entries: ReadonlyMap<string, YamlValue> }
-
-const WORDS: ReadonlyMap<string, YamlValue> = new Map([
-  ...words(['y', 'Y', 'yes', 'Yes', 'YES', 'true', 'True', 'TRUE', 'on', 'On', 'ON'], {
-    kind: 'bool',
-    value: true,
-  }),
-  ...words(['n', 'N', 'no', 'No', 'NO', 'false', 'False', 'FALSE', 'off', 'Off', 'OFF'], {
-    kind: 'bool',
-    value: false,
-  }),
-  ...words(['', '~', 'null', 'Null', 'NULL'], { kind: 'null' }),
-  ...words(['.nan', '.NaN', '.NAN'], { kind: 'float', value: Number.NaN }),
-  ...words(['.inf', '.Inf', '.INF', '+.inf', '+.Inf', '+.INF'], {
-    kind: 'float',
-    value: Number.POSITIVE_INFINITY,
-  }),
-  ...words(['-.inf', '-.Inf', '-.INF'], { kind: 'float', value: Number.NEGATIVE_INFINITY }),
-])
-
-function words(texts: readonly string[], value: YamlValue): [string, YamlValue][] {
-  return texts.map((text) => [text, value])
-}
 
 /**
  * What an unquoted scalar means to the library: `yes` is true and `0744` octal, as in YAML 1.1; `12:30` is text,
@@ -49,7 +24,7 @@ export function resolveScalar(scalar: Pick<LibyamlScalar, 'text' | 'isPlain' | '
   }
   // A lone exclamation mark makes even a text in quotes a plain one.
   const isResolved = tag === '' ? isPlain : tag === '!' ? text !== '' : typeNamed(tag) !== undefined
-  return (isResolved ? (WORDS.get(text) ?? resolveNumber(text)) : undefined) ?? string
+  return (isResolved ? implicitValue(text, 'v1') : undefined) ?? string
 }
 
 /** True for a text whose tag says that it holds bytes in Base64. */
@@ -78,13 +53,4 @@ export function brokenPromise(scalar: LibyamlScalar, value: YamlValue): string |
   const type = typeNamed(tag)
   if (type === undefined || type === value.kind) return undefined
   return `cannot decode !!${value.kind === 'string' ? 'str' : value.kind} \`${text}\` as a !!${type}`
-}
-
-function resolveNumber(text: string): YamlValue | undefined {
-  if (!/^[-+.0-9]/.test(text)) return undefined
-  const plain = text.startsWith('.') ? text : text.replaceAll('_', '')
-  const int = parseGoInteger(plain, false)
-  if (int !== undefined) return { kind: 'int', value: int }
-  const float = parseAnyGoFloat(plain)
-  return float === undefined ? undefined : { kind: 'float', value: float }
 }
