@@ -3,7 +3,7 @@ import { readTarget } from '../../etcd/server/api/request-target.ts'
 import { readKeysRequest, requestFor } from '../../etcd/server/api/v2-keys.ts'
 import { applyToStore, KEYS, type LogRequest } from '../../etcd/server/apply/v2.ts'
 import type { StoreEvent, StoreResult } from '../../etcd/v2store/event.ts'
-import { cleanPath } from '../../etcd/v2store/path.ts'
+import { normalizeKey } from '../../etcd/v2store/path.ts'
 import { removeKey } from '../../etcd/v2store/remove.ts'
 import type { Store } from '../../etcd/v2store/store.ts'
 import type { Sighting } from './observed-values.ts'
@@ -40,7 +40,7 @@ export function readOperation(operation: ClientOperation): Asked | undefined {
   if (keys.kind === 'refused') return undefined
   const { isQuorum, isWaiting, isSilent } = keys.request
   if (isWaiting && !isQuorum) return undefined
-  const path = cleanPath(KEYS.namespace + target.path.slice(PREFIX.length))
+  const path = normalizeKey(KEYS.namespace + target.path.slice(PREFIX.length))
   const where = { method: method === 'GET' ? 'QGET' : method, path } as const
   const request = requestFor(where, { ...keys.request, isSorted: true })
   return { request, isLocal: method === 'GET' && !isQuorum, nowUs, isSilent }
@@ -117,7 +117,7 @@ const byKey = ({ key: a = '' }: ShownNode, { key: b = '' }: ShownNode): number =
 
 /** Lets a key expire; false when there is none that could. */
 export function expireKey(store: Store, { key }: KnownChange): boolean {
-  const path = cleanPath(KEYS.namespace + key)
+  const path = normalizeKey(KEYS.namespace + key)
   const isExpiring = store.expiries.entries.some((expiry) => expiry.path === path)
   if (!isExpiring) return false
   const how = { isDirectory: true, isRecursive: true, nowUs: CLOCK_US }

@@ -1,3 +1,4 @@
+import { cleanPath } from '../../base/go/path.ts'
 import { formatUrlFailure, parseUrl } from '../../base/go/url.ts'
 import { escapePath } from '../../sim/network/request-url.ts'
 
@@ -47,7 +48,7 @@ export function discoveryToken(url: string): string {
 }
 
 function lastSegment(path: string): string {
-  return cleanPath(path).split('/').pop() ?? ''
+  return cleanPath(`/${path}`).split('/').pop() ?? ''
 }
 
 /** URL of the key under which a machine registers. */
@@ -66,13 +67,8 @@ export function listUrl(place: DiscoveryPlace): string {
 }
 
 function keyUrl(place: DiscoveryPlace, key: string): string {
-  const path = cleanPath(key)
+  const path = key === '' ? '' : cleanPath(key)
   // A keys URL never gets a doubled slash: its root ends in one already.
   const relative = place.root === KEYS_PATH ? path.replace(/^\//, '') : path
   return place.base + place.root + escapePath(relative)
-}
-
-/** Drops doubled and trailing slashes; the empty path stays empty. */
-function cleanPath(path: string): string {
-  return path.replace(/\/{2,}/g, '/').replace(/(.)\/$/, '$1')
 }

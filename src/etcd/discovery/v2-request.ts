@@ -3,7 +3,7 @@ import { type Micros, NEVER, seconds } from '../../base/time.ts'
 import type { System } from '../../sim/host/system.ts'
 import type { ExchangeId, Headers, Timeouts } from '../../sim/network/http.ts'
 import { encodeForm, escapePath, targetOf } from '../../sim/network/request-url.ts'
-import { cleanPath, joinPath } from '../v2store/path.ts'
+import { joinPath, normalizeKey } from '../v2store/path.ts'
 import type { Registration } from './v2-decision.ts'
 
 /** The timer that ends a pause before the next attempt. */
@@ -148,7 +148,7 @@ export function undialable(url: string): string {
 
 /** Longer keys are cleaned, so that one slash joins them; the token's own path is not. */
 function below({ path }: SizedClient, key: string): string {
-  return joinPath(cleanPath(path), key)
+  return joinPath(normalizeKey(path), key)
 }
 
 function ask(client: SizedClient, path: string, system: System): void {

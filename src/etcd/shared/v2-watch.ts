@@ -1,7 +1,7 @@
 import type { System } from '../../sim/host/system.ts'
 import type { ExchangeId } from '../../sim/network/http.ts'
 import type { WatchOptions } from '../v2store/options.ts'
-import { cleanPath } from '../v2store/path.ts'
+import { normalizeKey } from '../v2store/path.ts'
 import { findNode } from '../v2store/tree.ts'
 import { removeWatcher, watchKey } from '../v2store/watch.ts'
 import type { WatchResult } from '../v2store/watcher-hub.ts'
@@ -31,7 +31,7 @@ export function beginWatch(
     tellRoutine(system, { kind: 'watch.refused', name, from, index: store.index })
     return result
   }
-  const path = cleanPath(options.path)
+  const path = normalizeKey(options.path)
   const watch = result.kind === 'waiting' ? result.watcherId : 0
   if (watch !== 0) server.watches.set(watch, exchange)
   tellRoutine(system, {

@@ -1,10 +1,8 @@
+import { cleanPath } from '../../base/go/path.ts'
 import { rememberSome } from '../../base/memoize.ts'
 
 /** Paths that are remembered: members come back to those of a small key space all the time. */
 const MOST_PATHS = 1024
-
-/** What `path.Clean` would change: empty, `.` and `..` components, a slash at the end. */
-const UNCLEAN = /\/\/|\/\.{1,2}(?:\/|$)|.\/$/
 
 /**
  * Gives the path from the root without empty, `.` and `..` components or a slash at its end.
@@ -13,16 +11,10 @@ const UNCLEAN = /\/\/|\/\.{1,2}(?:\/|$)|.\/$/
  *
  * Source: Go, path.Clean(path.Join("/", key)), as etcd v0.4.9 store/store.go applies it.
  */
-export const cleanPath: (path: string) => string = rememberSome((path: string) => {
-  const rooted = path.startsWith('/') ? path : `/${path}`
-  if (!UNCLEAN.test(rooted)) return rooted
-  const components: string[] = []
-  for (const component of rooted.split('/')) {
-    if (component === '..') components.pop()
-    else if (component !== '' && component !== '.') components.push(component)
-  }
-  return `/${components.join('/')}`
-}, MOST_PATHS)
+export const normalizeKey: (path: string) => string = rememberSome(
+  (path: string) => cleanPath(`/${path}`),
+  MOST_PATHS,
+)
 
 /** Path of a child. */
 export function joinPath(directory: string, name: string): string {

@@ -4,7 +4,7 @@ import { BUCKET_SLOTS, type Directory, type StoreNode } from './node.ts'
 import { viewNode } from './node-extern.ts'
 import type { GetOptions, ListingDraw } from './options.ts'
 import { refusalOf, refuseOperation } from './outcome.ts'
-import { cleanPath, compareBytes, isHidden } from './path.ts'
+import { compareBytes, isHidden, normalizeKey } from './path.ts'
 import type { Store } from './store.ts'
 import { findNode } from './tree.ts'
 
@@ -15,7 +15,7 @@ import { findNode } from './tree.ts'
  * Source: etcd v0.4.9, store/store.go, Get; store/node_extern.go, loadInternalNode.
  */
 export function getKey(store: Store, path: string, options: GetOptions): StoreResult {
-  const finding = findNode(store, cleanPath(path))
+  const finding = findNode(store, normalizeKey(path))
   if (finding.kind !== 'found') return refuseOperation(store, 'gets', refusalOf(finding))
   store.counters.getsSuccess += 1
   const node = listNode(finding.node, options)
@@ -24,7 +24,7 @@ export function getKey(store: Store, path: string, options: GetOptions): StoreRe
 
 /** The node at a path, or undefined; counts nowhere. For what the server itself looks up. */
 export function lookUp(store: Store, path: string): StoreNode | undefined {
-  const finding = findNode(store, cleanPath(path))
+  const finding = findNode(store, normalizeKey(path))
   return finding.kind === 'found' ? finding.node : undefined
 }
 

@@ -4,7 +4,7 @@ import type { StoreNode } from './node.ts'
 import { viewNode, viewRemoved } from './node-extern.ts'
 import type { CompareAndDeleteOptions, ExpireOptions, RemoveOptions } from './options.ts'
 import { READ_ONLY, type Refusal, recordChange, refusalOf, refuseOperation } from './outcome.ts'
-import { cleanPath } from './path.ts'
+import { normalizeKey } from './path.ts'
 import type { Store } from './store.ts'
 import { findNode, removeNode } from './tree.ts'
 import { traitsOf } from './version-profile.ts'
@@ -18,7 +18,7 @@ import { describeDifference } from './write.ts'
  * Source: etcd v0.4.9, store/store.go, Delete.
  */
 export function removeKey(store: Store, path: string, options: RemoveOptions): StoreResult {
-  const key = cleanPath(path)
+  const key = normalizeKey(path)
   if (traitsOf(store.edition).readOnlyPaths.has(key)) {
     return refuseOperation(store, 'delete', READ_ONLY)
   }
@@ -41,7 +41,7 @@ export function compareAndDelete(
   path: string,
   options: CompareAndDeleteOptions,
 ): StoreResult {
-  const key = cleanPath(path)
+  const key = normalizeKey(path)
   const finding = findNode(store, key)
   if (finding.kind !== 'found') {
     return refuseOperation(store, 'compareAndDelete', refusalOf(finding))

@@ -1,7 +1,7 @@
 import { type StoreError, storeError } from './error.ts'
 import { searchHistory } from './history.ts'
 import type { WatchOptions } from './options.ts'
-import { cleanPath } from './path.ts'
+import { normalizeKey } from './path.ts'
 import type { Store } from './store.ts'
 import { traitsOf } from './version-profile.ts'
 import { addWatcher, dropWatcher, type Notification, type WatchResult } from './watcher-hub.ts'
@@ -15,7 +15,7 @@ import { addWatcher, dropWatcher, type Notification, type WatchResult } from './
  */
 export function watchKey(store: Store, options: WatchOptions): WatchResult {
   const { isRecursive, isStream } = options
-  const path = cleanPath(options.path)
+  const path = normalizeKey(options.path)
   const sinceIndex = options.sinceIndex === 0 ? store.index + 1 : options.sinceIndex
   const showsRemovalAbove = traitsOf(store.edition).historyShowsRemovalAbove
   const query = { path, isRecursive, sinceIndex, showsRemovalAbove }

@@ -10,7 +10,7 @@ import type {
   UpdateOptions,
 } from './options.ts'
 import { READ_ONLY, recordChange, refusalOf, refuseOperation } from './outcome.ts'
-import { cleanPath, joinPath } from './path.ts'
+import { joinPath, normalizeKey } from './path.ts'
 import type { Store } from './store.ts'
 import { changeLifetime, findNode, insertNode, replaceNode, supplantFile } from './tree.ts'
 import { traitsOf } from './version-profile.ts'
@@ -22,7 +22,7 @@ import { traitsOf } from './version-profile.ts'
  * Source: etcd v0.4.9, store/store.go, Set.
  */
 export function setKey(store: Store, path: string, options: SetOptions): StoreResult {
-  const key = cleanPath(path)
+  const key = normalizeKey(path)
   const finding = findNode(store, key)
   const isRefresh = options.isRefresh === true
   if (finding.kind === 'blocked' || (finding.kind === 'missing' && isRefresh)) {
@@ -46,7 +46,7 @@ export function setKey(store: Store, path: string, options: SetOptions): StoreRe
 export function createKey(store: Store, path: string, options: CreateOptions): StoreResult {
   const digits = traitsOf(store.edition).inOrderDigits
   const name = String(store.index + 1).padStart(digits, '0')
-  const key = options.isInOrder ? joinPath(cleanPath(path), name) : cleanPath(path)
+  const key = options.isInOrder ? joinPath(normalizeKey(path), name) : normalizeKey(path)
   if (isReadOnly(store, key)) return refuseOperation(store, 'create', READ_ONLY)
   const finding = findNode(store, key)
   if (finding.kind === 'blocked') return refuseOperation(store, 'create', refusalOf(finding))
@@ -63,7 +63,7 @@ export function createKey(store: Store, path: string, options: CreateOptions): S
  * Source: etcd v0.4.9, store/store.go, Update.
  */
 export function updateKey(store: Store, path: string, options: UpdateOptions): StoreResult {
-  const key = cleanPath(path)
+  const key = normalizeKey(path)
   if (isReadOnly(store, key)) return refuseOperation(store, 'update', READ_ONLY)
   const finding = findNode(store, key)
   if (finding.kind !== 'found') return refuseOperation(store, 'update', refusalOf(finding))
@@ -81,7 +81,7 @@ export function updateKey(store: Store, path: string, options: UpdateOptions): S
  * Source: etcd v0.4.9, store/store.go, CompareAndSwap.
  */
 export function compareAndSwap(store: Store, path: string, options: SwapOptions): StoreResult {
-  const key = cleanPath(path)
+  const key = normalizeKey(path)
   if (isReadOnly(store, key)) return refuseOperation(store, 'compareAndSwap', READ_ONLY)
   const finding = findNode(store, key)
   if (finding.kind !== 'found') {

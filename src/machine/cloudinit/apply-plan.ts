@@ -1,5 +1,5 @@
+import { cleanPath } from '../../base/go/path.ts'
 import { goQuote } from '../../base/go/quote.ts'
-import { cleanPath } from './clean-path.ts'
 import type { CloudConfig, FileConfig } from './cloud-config.ts'
 import { textOf } from './decode.ts'
 import { optionVariables } from './drop-in.ts'

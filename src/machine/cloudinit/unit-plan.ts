@@ -1,5 +1,5 @@
+import { cleanPath } from '../../base/go/path.ts'
 import { goQuote } from '../../base/go/quote.ts'
-import { cleanPath } from './clean-path.ts'
 import type { CloudConfig, UnitConfig } from './cloud-config.ts'
 import type { TypedStruct } from './decode.ts'
 import { DROP_IN_NAME, dropInText, optionVariables } from './drop-in.ts'

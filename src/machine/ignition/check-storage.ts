@@ -1,4 +1,4 @@
-import { cleanPath } from '../cloudinit/clean-path.ts'
+import { cleanPath } from '../../base/go/path.ts'
 import {
   flagOf,
   structOf,

@@ -1,11 +1,12 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { formatRfc3339 } from '../../../src/base/date.ts'
 import { renderError, storeError } from '../../../src/etcd/v2store/error.ts'
 import { ZERO_TIME_US } from '../../../src/etcd/v2store/event.ts'
 import { quoteJson } from '../../../src/etcd/v2store/go-json-quote.ts'
 import { ttlSecondsAt } from '../../../src/etcd/v2store/node-extern.ts'
-import { cleanPath } from '../../../src/etcd/v2store/path.ts'
-import { formatRfc3339, renderStatistics } from '../../../src/etcd/v2store/render.ts'
+import { normalizeKey } from '../../../src/etcd/v2store/path.ts'
+import { renderStatistics } from '../../../src/etcd/v2store/render.ts'
 import { createStore } from '../../../src/etcd/v2store/store.ts'
 
 function toBytes(text: string): string {
@@ -19,11 +20,11 @@ test('dates are what a calendar says, without zeros at the end of the fraction',
     fc.property(moment, (milliseconds) => {
       const expected = new Date(milliseconds).toISOString().replace(/\.?0*Z$/, 'Z')
 
-      expect(formatRfc3339(milliseconds * 1000)).toBe(expected)
+      expect(formatRfc3339(milliseconds * 1000, 9)).toBe(expected)
     }),
   )
   const odd = [ZERO_TIME_US, 1_407_628_800_000_001, 1_416_767_268_515_620]
-  expect(odd.map(formatRfc3339)).toEqual([
+  expect(odd.map((us) => formatRfc3339(us, 9))).toEqual([
     '0001-01-01T00:00:00Z',
     '2014-08-10T00:00:00.000001Z',
     '2014-11-23T18:27:48.51562Z',
@@ -71,7 +72,7 @@ test('the rest of a lifetime is rounded up, also below zero', () => {
 test('paths lose empty components, dots and the slash at their end', () => {
   const paths = ['', '/', 'a', '/a/', '//a//b', '/a/./b/../c', '/../..', '/.a/..b', '/a/.']
 
-  expect(paths.map(cleanPath)).toEqual([
+  expect(paths.map(normalizeKey)).toEqual([
     ...['/', '/', '/a', '/a', '/a/b', '/a/c', '/', '/.a/..b', '/a'],
   ])
 })

@@ -15,7 +15,7 @@ export type RequestTarget =
  * Reads the target of a request line. Empty, `.` and `..` segments, escaped or not, are cut out of
  * the path by a redirect; one slash at the end stays.
  *
- * Source: Go 1.19, net/http/server.go, ServeMux.Handler and cleanPath.
+ * Source: Go 1.19, net/http/server.go, ServeMux.Handler and normalizeKey.
  */
 export function readTarget(target: string, method: Method = 'GET'): RequestTarget {
   return method === 'CONNECT' ? takeApart(target, true) : readOrdinary(target)

@@ -5,7 +5,7 @@ import { beginWatch } from '../../shared/v2-watch.ts'
 import { type StoreError, type StoreErrorCode, storeError } from '../../v2store/error.ts'
 import { isCreation, type StoreEvent, type StoreResult } from '../../v2store/event.ts'
 import type { ComparedIndex } from '../../v2store/options.ts'
-import { cleanPath } from '../../v2store/path.ts'
+import { normalizeKey } from '../../v2store/path.ts'
 import { getKey } from '../../v2store/read.ts'
 import { renderEvent } from '../../v2store/render.ts'
 import { storeIndex } from '../../v2store/store.ts'
@@ -59,7 +59,7 @@ export function handleKeys(server: ApiMember, asked: RoutedRequest, system: Syst
   }
   readAuthFlag(server, system)
   const wanted = reading.request
-  const path = cleanPath(KEYS_NAMESPACE + asked.path.slice(PREFIX.length))
+  const path = normalizeKey(KEYS_NAMESPACE + asked.path.slice(PREFIX.length))
   const isLocal = method === 'GET' && !server.rules.member.readsThroughLog
   const logged = isLocal ? undefined : logMethodOf(method, wanted)
   if (logged !== undefined) proposeKeys(server, { recipient, path, method: logged }, wanted, system)

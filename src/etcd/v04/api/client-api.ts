@@ -68,7 +68,7 @@ export function splitPath(whole: string): { path: string | undefined; query: str
  * The path that the router redirects to: without empty, `.` and `..` components; a slash at the
  * end stays.
  *
- * Source: gorilla/mux as vendored in etcd v0.4.9, mux.go, cleanPath.
+ * Source: gorilla/mux as vendored in etcd v0.4.9, mux.go, normalizeKey.
  */
 function cleanRoute(path: string): string {
   if (!/\/\/|\/\.{1,2}(?:\/|$)/.test(path)) return path
