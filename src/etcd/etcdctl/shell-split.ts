@@ -1,6 +1,9 @@
+/** The characters that a backslash escapes inside double quotes (POSIX shell, section 2.2.3). */
+const ESCAPED_IN_DOUBLE_QUOTES = '$`"\\\n'
+
 /**
- * Splits a command line as a shell does: blanks part words, quotes keep them together, and a backslash takes the
- * character behind it as it is. Undefined when a quote is not closed.
+ * Splits a command line into arguments with a POSIX shell's quoting rules, without expansions.
+ * Returns undefined when a quote is not closed.
  */
 export function splitWords(text: string): readonly string[] | undefined {
   const words: string[] = []
@@ -15,11 +18,17 @@ export function splitWords(text: string): readonly string[] | undefined {
     else if (quote === '' && (sign === '"' || sign === "'")) {
       quote = sign
       word ??= ''
-    } else if (sign === '\\' && quote !== "'" && place + 1 < text.length) {
+    } else if (sign === '\\' && isEscaped(text[place + 1], quote)) {
       place += 1
-      word = `${word ?? ''}${text.charAt(place)}`
+      // An escaped newline continues the line.
+      if (text[place] !== '\n') word = `${word ?? ''}${text.charAt(place)}`
     } else word = `${word ?? ''}${sign}`
   }
   if (quote !== '') return undefined
   return word === undefined ? words : [...words, word]
+}
+
+function isEscaped(next: string | undefined, quote: string): boolean {
+  if (next === undefined || quote === "'") return false
+  return quote === '' || ESCAPED_IN_DOUBLE_QUOTES.includes(next)
 }

@@ -79,6 +79,8 @@ test.each([
   ['put /a 1', ['put', '/a', '1']],
   [`put "a b" 'c "d"' e\\ f`, ['put', 'a b', 'c "d"', 'e f']],
   [`put '' x"y"z`, ['put', '', 'xyz']],
+  ['"x\\ny" x\\ny', ['x\\ny', 'xny']],
+  ['"\\$\\"\\\\" a\\\nb', ['$"\\', 'ab']],
   ['  ', []],
   ['put "a', undefined],
 ])('words are split as a shell does: %s', (text, words) => {
