@@ -5,7 +5,7 @@ export interface LineIndex {
   readonly lineCount: number
 }
 
-const KEY = /^ *-? ?(.*?):/
+const KEY = /^ *(?! )-? ?(.*?):/
 const ELEMENT = /^ *-/
 
 /**
