@@ -1,4 +1,4 @@
-import { rememberLast } from './memoize.ts'
+import { memoizeLast } from './memoize.ts'
 import type { Micros } from './time.ts'
 
 const DAY = 86_400_000_000
@@ -36,7 +36,7 @@ export function formatRfc3339(us: Micros, digits: 0 | 3 | 6 | 9): string {
 }
 
 /** Members that probe each other ask many times within a second. */
-const rfc3339Second = rememberLast((unixSecond: number) => {
+const rfc3339Second = memoizeLast((unixSecond: number) => {
   const { year, month, day, hour, minute, second } = civilOf(unixSecond * 1_000_000)
   const date = `${pad(year, 4)}-${pad(month, 2)}-${pad(day, 2)}`
   return `${date}T${pad(hour, 2)}:${pad(minute, 2)}:${pad(second, 2)}`
@@ -85,7 +85,7 @@ export function formatStampMicros(us: Micros): string {
 }
 
 /** A program that starts or loses a peer prints many lines within a second. */
-const stampSecond = rememberLast((unixSecond: number) => {
+const stampSecond = memoizeLast((unixSecond: number) => {
   const us = unixSecond * 1_000_000
   const { year, month, day } = civilOf(us)
   return `${pad(year, 4)}-${pad(month, 2)}-${pad(day, 2)} ${clockText(us)}`

@@ -27,22 +27,3 @@ export function numberField(value: unknown, name: string): number {
   const field = isFields(value) ? value[name] : undefined
   return typeof field === 'number' ? field : 0
 }
-
-/** Texts that JSON only puts into quotes. */
-const PLAIN = /^[ !#-[\]-~]*$/
-
-/**
- * What `JSON.stringify` gives for plain data; lists hold nothing undefined. Of a few fields it is made in a third of
- * the time.
- */
-export function jsonOf(value: unknown): string {
-  if (typeof value === 'string') return PLAIN.test(value) ? `"${value}"` : JSON.stringify(value)
-  if (!isFields(value)) return String(value)
-  if (Array.isArray(value)) return `[${value.map(jsonOf).join(',')}]`
-  let text = ''
-  for (const name in value) {
-    const field = value[name]
-    if (field !== undefined) text += `${text === '' ? '' : ','}${jsonOf(name)}:${jsonOf(field)}`
-  }
-  return `{${text}}`
-}

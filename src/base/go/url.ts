@@ -1,4 +1,4 @@
-import { rememberLast, rememberSome } from '../memoize.ts'
+import { memoize, memoizeLast } from '../memoize.ts'
 import { goQuote } from './quote.ts'
 
 /** A URL taken apart. */
@@ -37,7 +37,7 @@ export type GoEra = 'unquoted' | 'quoted'
  *
  * Source: Go 1.3 to 1.14, net/url/url.go, Parse.
  */
-export const parseUrl = rememberLast(
+export const parseUrl = memoizeLast(
   (text: string): UrlResult => toResult(text, splitUri(text.replace(/#.*/s, ''), 'reference')),
 )
 
@@ -143,7 +143,7 @@ function escapeError(sequence: string | undefined): string | undefined {
 }
 
 /** Memoized: a cluster uses the same few authorities for every request. */
-const splitAuthority = rememberSome((text: string): Authority => {
+const splitAuthority = memoize((text: string): Authority => {
   const [, userinfo = '', hostPort = ''] = /^(?:(.*)@)?(.*)$/s.exec(text) ?? []
   const [, name = hostPort, digits = ''] = /^(.*):(\d*)$/s.exec(hostPort) ?? []
   return {

@@ -1,5 +1,5 @@
 import type { Issue, Severity } from '../errors.ts'
-import { rememberLast } from '../memoize.ts'
+import { memoizeLast } from '../memoize.ts'
 import { loneByte } from './utf8.ts'
 
 /** A text that a person wrote, with the name of its file and the start of every line. */
@@ -142,8 +142,8 @@ function print(text: string): Printed {
 }
 
 /** One line may hold thousands of mistakes, and each shows it, with the line before. */
-const printLine = rememberLast(print)
-const printLineBefore = rememberLast(print)
+const printLine = memoizeLast(print)
+const printLineBefore = memoizeLast(print)
 
 const INVISIBLE = /[\p{C}\p{Z}]/u
 

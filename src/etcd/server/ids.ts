@@ -1,5 +1,5 @@
 import { sha1 } from '@noble/hashes/legacy.js'
-import { rememberSome } from '../../base/memoize.ts'
+import { memoize } from '../../base/memoize.ts'
 import { compareBytes } from '../v2store/path.ts'
 
 /**
@@ -12,7 +12,7 @@ export type HexId = string
 export const SERVER_VERSION = '3.4.23'
 
 /** The first eight bytes of the SHA-1 of a text with a byte per character, big-endian. */
-const leadingId = rememberSome((text: string): HexId => {
+const leadingId = memoize((text: string): HexId => {
   const input = Uint8Array.from(text, (char) => char.charCodeAt(0))
   let hex = ''
   for (const byte of sha1(input).subarray(0, 8)) hex += byte.toString(16).padStart(2, '0')

@@ -1,5 +1,5 @@
 import { formatHttpDate } from '../../base/date.ts'
-import { rememberLast } from '../../base/memoize.ts'
+import { memoizeLast } from '../../base/memoize.ts'
 import type { System } from '../../sim/host/system.ts'
 import type { Headers } from '../../sim/network/http.ts'
 
@@ -9,6 +9,6 @@ export function dateHeader(system: System): Headers[number] {
 }
 
 /** In whole seconds: the answers of one second share it. */
-const dateOfSecond = rememberLast((second: number) => {
+const dateOfSecond = memoizeLast((second: number) => {
   return ['Date', formatHttpDate(second * 1_000_000)] as const
 })

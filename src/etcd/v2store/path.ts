@@ -1,5 +1,5 @@
 import { cleanPath } from '../../base/go/path.ts'
-import { rememberSome } from '../../base/memoize.ts'
+import { memoize } from '../../base/memoize.ts'
 
 /** Paths that are remembered: members come back to those of a small key space all the time. */
 const MOST_PATHS = 1024
@@ -11,9 +11,9 @@ const MOST_PATHS = 1024
  *
  * Source: Go, path.Clean(path.Join("/", key)), as etcd v0.4.9 store/store.go applies it.
  */
-export const normalizeKey: (path: string) => string = rememberSome(
+export const normalizeKey: (path: string) => string = memoize(
   (path: string) => cleanPath(`/${path}`),
-  MOST_PATHS,
+  { maxEntries: MOST_PATHS },
 )
 
 /** Path of a child. */
@@ -36,9 +36,9 @@ export function isHidden(path: string): boolean {
  * The components of a clean path; none for the root. Each member of a cluster takes a changed path
  * apart four times.
  */
-export const componentsOf: (path: string) => readonly string[] = rememberSome(
+export const componentsOf: (path: string) => readonly string[] = memoize(
   (path: string) => (path === '/' ? [] : path.slice(1).split('/')),
-  MOST_PATHS,
+  { maxEntries: MOST_PATHS },
 )
 
 /** Whether a path lies below a directory, both clean. */

@@ -1,4 +1,4 @@
-import { rememberLast } from '../../base/memoize.ts'
+import { memoizeLast } from '../../base/memoize.ts'
 import type { TypedStruct } from '../cloudinit/decode.ts'
 import { isIgnitionText } from '../cloudinit/user-data.ts'
 import { translateButane } from './butane.ts'
@@ -30,7 +30,7 @@ function ownConfig(text: string): IgnitionConfig {
 }
 
 /** The machines of a cluster, and all worlds of a test, have the same document. */
-const butaneConfig = rememberLast((text: string): IgnitionConfig => {
+const butaneConfig = memoizeLast((text: string): IgnitionConfig => {
   const { document, entries, result } = translateButane(text)
   if (result.kind === 'translated') return { kind: 'accepted', config: result.config }
   const errors = entries.filter(({ kind }) => kind === 'error')

@@ -1,4 +1,4 @@
-import { rememberSome } from '../../base/memoize.ts'
+import { memoize } from '../../base/memoize.ts'
 import { classifyUserData, isButane } from '../cloudinit/user-data.ts'
 import type { DocumentFlaw } from '../cloudinit/user-data-source.ts'
 import { lintButane } from './butane.ts'
@@ -18,7 +18,7 @@ export function documentFlaws(datasource: string, userData: string): readonly Do
  * Many machines boot by one document, and to look through it takes longer than everything else in a
  * boot.
  */
-const readFlaws = rememberSome((input: string): readonly DocumentFlaw[] => {
+const readFlaws = memoize((input: string): readonly DocumentFlaw[] => {
   const end = input.indexOf('\n')
   const datasource = { type: input.slice(0, end), suppliesPrivate: false, suppliesPublic: false }
   const text = input.slice(end + 1)

@@ -1,6 +1,6 @@
 import { parseGoBool } from '../../../base/go/number.ts'
 import { goQuote } from '../../../base/go/quote.ts'
-import { rememberLast } from '../../../base/memoize.ts'
+import { memoizeLast } from '../../../base/memoize.ts'
 import { type HttpRequest, headerOf } from '../../../sim/network/http.ts'
 import { type FormValues, formValue, unescapeBytes } from '../../shared/form.ts'
 
@@ -115,7 +115,7 @@ interface MediaType {
 const TOKEN = /^[!#$%&'*+\-.^_`|~0-9A-Za-z]+/
 
 /** Source: Go 1.19, mime/mediatype.go, ParseMediaType and checkMediaTypeDisposition. */
-const parseMediaType = rememberLast((text: string): MediaType => {
+const parseMediaType = memoizeLast((text: string): MediaType => {
   const semicolon = text.indexOf(';')
   const base = semicolon === -1 ? text : text.slice(0, semicolon)
   const type = base.trim().toLowerCase()

@@ -1,4 +1,4 @@
-import { rememberLast } from '../../../base/memoize.ts'
+import { memoizeLast } from '../../../base/memoize.ts'
 import type { Method } from '../../../sim/network/http.ts'
 import { unescapeBytes } from '../../shared/form.ts'
 
@@ -21,7 +21,7 @@ export function readTarget(target: string, method: Method = 'GET'): RequestTarge
   return method === 'CONNECT' ? takeApart(target, true) : readOrdinary(target)
 }
 
-const readOrdinary = rememberLast((target: string) => takeApart(target, false))
+const readOrdinary = memoizeLast((target: string) => takeApart(target, false))
 
 function takeApart(target: string, isTunnel: boolean): RequestTarget {
   const mark = target.indexOf('?')

@@ -1,5 +1,5 @@
 import { hashText } from '../../../base/hash.ts'
-import { rememberNumbered } from '../../../base/memoize.ts'
+import { memoize } from '../../../base/memoize.ts'
 import type { ConfChange } from '../../raft/conf-change.ts'
 import type { Entry } from '../../raft/log/entry.ts'
 import { contextIn } from './conf-change.ts'
@@ -29,13 +29,10 @@ export interface EntryView {
 }
 
 /**
- * Reads an entry. All members share the entries of their logs and come to each soon after the other,
- * when it is appended and when it is applied, and again after a restart: it is read once for all of them.
+ * Decodes an entry. Members share entry objects, and each needs the view when it appends the entry
+ * and again when it applies it, so recent entries are decoded once for all of them.
  */
-export const viewEntry: (entry: Entry) => EntryView = rememberNumbered(
-  readEntry,
-  ({ data }) => data.length,
-)
+export const viewEntry = memoize(readEntry, { maxEntries: 256 })
 
 function readEntry({ term, data, change }: Entry): EntryView {
   if (change !== undefined) {

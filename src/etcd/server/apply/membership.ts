@@ -1,4 +1,4 @@
-import { rememberSome } from '../../../base/memoize.ts'
+import { memoize } from '../../../base/memoize.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { removeKey } from '../../v2store/remove.ts'
 import type { Store } from '../../v2store/store.ts'
@@ -160,7 +160,7 @@ function readAttributes(value: string): Attributes {
 }
 
 /** Members publish the same again whenever they start, and each applies it. */
-const attributesIn = rememberSome(readAttributes)
+const attributesIn = memoize(readAttributes)
 
 /** Takes over what a member published, if it is still there. */
 export function updateAttributes(

@@ -1,5 +1,3 @@
-import { jsonOf } from '../../../base/json.ts'
-import { WrittenLast } from '../../../base/memoize.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { type Face, tellChange, tellExpired } from '../../shared/store-events.ts'
 import type { StoreResult } from '../../v2store/event.ts'
@@ -93,8 +91,7 @@ export interface LoggedRequest {
 }
 
 /** The request as the payload of an entry: what it does not ask for is left out. */
-export function encodeRequest(logged: LoggedRequest): string {
-  const { id, request } = logged
+export function encodeRequest({ id, request }: LoggedRequest): string {
   const written: { -readonly [Name in keyof LogRequest]?: LogRequest[Name] } & { id: string } = {
     id,
     method: request.method,
@@ -110,17 +107,11 @@ export function encodeRequest(logged: LoggedRequest): string {
   if (request.isSorted) written.isSorted = true
   if (request.isRefresh) written.isRefresh = true
   if (request.timeUs !== 0) written.timeUs = request.timeUs
-  const data = jsonOf(written)
-  encoded.add(data, logged)
-  return data
+  return JSON.stringify(written)
 }
-
-const encoded = new WrittenLast<LoggedRequest>()
 
 /** Reads back what `encodeRequest` wrote. */
 export function decodeRequest(data: string): LoggedRequest {
-  const known = encoded.get(data)
-  if (known !== undefined) return known
   const asked = JSON.parse(data)
   return { id: asked.id, request: logRequest(asked) }
 }

@@ -1,4 +1,4 @@
-import { rememberAlike } from '../../../base/memoize.ts'
+import { memoize } from '../../../base/memoize.ts'
 import { type Micros, ms } from '../../../base/time.ts'
 import {
   diesOfWarning,
@@ -143,10 +143,9 @@ export function readConfig(sources: ConfigSources): ConfigReading {
   return withLines(flags.lines, reading)
 }
 
-/** Remembered: members are started again and again with the same words. */
-const fromCommandLine = rememberAlike(
-  ({ given, env }: Given) => JSON.stringify([...given, '', ...env]),
-  ({ given, env }): ConfigReading => {
+/** Memoized because members restart many times with the same arguments. */
+const fromCommandLine = memoize(
+  ({ given, env }: Given): ConfigReading => {
     const reading = readEnvironment(given, env)
     switch (reading.kind) {
       case 'conflict':
@@ -157,6 +156,7 @@ const fromCommandLine = rememberAlike(
         return withLines(reading.lines, check(reading.settings, 'command-line', []))
     }
   },
+  { key: ({ given, env }) => JSON.stringify([...given, '', ...env]) },
 )
 
 function fromFile(path: string, text: string | undefined): ConfigReading {

@@ -1,5 +1,5 @@
 import { formatUrlFailure, type ParsedUrl, parseUrl } from '../../../base/go/url.ts'
-import { rememberSome } from '../../../base/memoize.ts'
+import { memoize } from '../../../base/memoize.ts'
 import { compareBytes } from '../../v2store/path.ts'
 
 /** URLs in sorted order, or why one of them is none, in upstream's words. */
@@ -31,7 +31,7 @@ type UrlReading =
   | { readonly kind: 'error'; readonly message: string }
 
 /** Remembered: each start of a member reads the URLs of all. */
-const readUrl = rememberSome((text: string): UrlReading => {
+const readUrl = memoize((text: string): UrlReading => {
   const parsed = parseUrl(text)
   if (parsed.kind === 'failed') {
     return { kind: 'error', message: formatUrlFailure(parsed.failure, 'quoted') }

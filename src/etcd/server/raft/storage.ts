@@ -1,4 +1,4 @@
-import { rememberSome } from '../../../base/memoize.ts'
+import { memoize } from '../../../base/memoize.ts'
 import { DAMAGED_RECORD, TORN_RECORD } from '../../../sim/host/disk.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { createLeases } from '../../lease/lessor.ts'
@@ -29,7 +29,7 @@ export interface SnapshotFile {
 
 const walFile = ({ dataDir }: Config): string => walIn(dataDir)
 /** Asked for at every write. */
-const walIn = rememberSome((dataDir: string) => `${dataDir}/member/wal`)
+const walIn = memoize((dataDir: string) => `${dataDir}/member/wal`)
 const snapshotFile = ({ dataDir }: Config): string => `${dataDir}/member/snap`
 /** The key-value database. */
 export const databaseFile = ({ dataDir }: Config): string => `${dataDir}/member/snap/db`

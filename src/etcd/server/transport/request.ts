@@ -1,4 +1,4 @@
-import { rememberSome } from '../../../base/memoize.ts'
+import { memoize } from '../../../base/memoize.ts'
 import { seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { NetworkInput } from '../../../sim/network/environment.ts'
@@ -81,7 +81,7 @@ export const ON_ITS_OWN: Headers = [['Connection', 'close']]
  */
 export const ASKING: PeerCall = { kind: 'peer-call', message: Object.freeze({ kind: 'asking' }) }
 
-const memberTarget = rememberSome(targetOf)
+const memberTarget = memoize(targetOf)
 
 /** Asks a member for something that is none of Raft's, by one of its URLs. */
 export function askMember(

@@ -1,5 +1,5 @@
 import { type Fields, parseFields } from '../../../base/json.ts'
-import { rememberLast } from '../../../base/memoize.ts'
+import { memoizeLast } from '../../../base/memoize.ts'
 
 /** Settings of a whole cluster, kept under `/_etcd/config`. */
 export interface ClusterConfig {
@@ -37,7 +37,7 @@ export function renderClusterConfig(config: ClusterConfig): string {
  * Reads what `renderClusterConfig` wrote; the default when the text is no such JSON. Standbys ask
  * every few seconds, and the settings hardly ever change.
  */
-export const parseClusterConfig = rememberLast(
+export const parseClusterConfig = memoizeLast(
   (text: string): ClusterConfig => changedBy(DEFAULT_CLUSTER_CONFIG, parseFields(text) ?? {}),
 )
 

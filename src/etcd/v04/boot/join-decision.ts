@@ -1,6 +1,6 @@
 import { goQuote } from '../../../base/go/quote.ts'
 import { numberField, parseFields, textField } from '../../../base/json.ts'
-import { rememberLast } from '../../../base/memoize.ts'
+import { memoizeLast } from '../../../base/memoize.ts'
 import { goDialFailure } from '../../../sim/network/go-errors.ts'
 import type { ConnectionFailure } from '../../../sim/network/http.ts'
 import { targetOf } from '../../../sim/network/request-url.ts'
@@ -47,7 +47,7 @@ export function readMachines(answer: PeerAnswer): readonly ListedMachine[] | und
 }
 
 /** A standby of a large group reads the list that the standby before it has read. */
-const parseMachines = rememberLast((body: string): readonly ListedMachine[] | undefined => {
+const parseMachines = memoizeLast((body: string): readonly ListedMachine[] | undefined => {
   const list = parseFields(body)
   if (!Array.isArray(list)) return undefined
   return list.map((machine: unknown) => ({

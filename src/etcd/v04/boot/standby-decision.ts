@@ -1,5 +1,5 @@
 import { numberField, parseFields } from '../../../base/json.ts'
-import { rememberLast } from '../../../base/memoize.ts'
+import { memoizeLast } from '../../../base/memoize.ts'
 import { decideJoin, decideVersion, type ListedMachine } from './join-decision.ts'
 import type { PeerAnswer } from './peer-query.ts'
 
@@ -67,7 +67,7 @@ interface Settings {
 }
 
 /** Every look of every standby reads the same text. */
-const parseSettings = rememberLast((body: string): Settings | undefined => {
+const parseSettings = memoizeLast((body: string): Settings | undefined => {
   const fields = parseFields(body)
   if (fields === undefined) return undefined
   return {

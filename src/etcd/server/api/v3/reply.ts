@@ -1,4 +1,4 @@
-import { rememberSome } from '../../../../base/memoize.ts'
+import { memoize } from '../../../../base/memoize.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import type { Headers } from '../../../../sim/network/http.ts'
 import { type Failure, type FailureName, failureOf, statusOfCode } from '../../../api/errors.ts'
@@ -13,7 +13,7 @@ import type { ApiMember } from '../state.ts'
 import { removeWatcher } from './remove-watcher.ts'
 
 /** Ids as messages have them. The members of a cluster are asked for again and again. */
-const decimalOf = rememberSome(decimalId)
+const decimalOf = memoize(decimalId)
 
 /** The header of a message as this member completes it. Source: etcd v3.4.23, v3rpc/header.go, fill. */
 function completed({ id, membership, applied }: ApiMember, written: Written): Written {

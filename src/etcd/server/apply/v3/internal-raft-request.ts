@@ -1,5 +1,3 @@
-import { jsonOf } from '../../../../base/json.ts'
-import { WrittenLast } from '../../../../base/memoize.ts'
 import type { Message, MessageName } from '../../../api/schema.ts'
 import type { Asker } from '../../../auth/permission.ts'
 
@@ -90,16 +88,11 @@ const START = '{"v3":'
  *
  * Source: etcd v3.4.23, etcdserver/etcdserverpb/raft_internal.proto, InternalRaftRequest.
  */
-export function encodeOperation(logged: LoggedOperation): string {
-  const { id, asker, operation } = logged
+export function encodeOperation({ id, asker, operation }: LoggedOperation): string {
   const { kind: v3, request } = operation
   const { user, revision } = asker
-  const data = jsonOf(revision === 0 ? { v3, id, request } : { v3, id, user, revision, request })
-  encoded.add(data, logged)
-  return data
+  return JSON.stringify(revision === 0 ? { v3, id, request } : { v3, id, user, revision, request })
 }
-
-const encoded = new WrittenLast<LoggedOperation>()
 
 /** Whether the payload of an entry is of version 3. */
 export function isOperation(data: string): boolean {
@@ -108,8 +101,6 @@ export function isOperation(data: string): boolean {
 
 /** Reads back what `encodeOperation` wrote. */
 export function decodeOperation(data: string): LoggedOperation {
-  const known = encoded.get(data)
-  if (known !== undefined) return known
   const { v3: kind, id, user = '', revision = 0, request } = JSON.parse(data)
   return { id, asker: { user, revision }, operation: { kind, request } }
 }
