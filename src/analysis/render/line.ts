@@ -41,7 +41,8 @@ export class Line {
     let next = column
     for (const cluster of clustersOf(cutTo(text, room, this.look.ascii), this.look.ascii)) {
       this.set(next, { text: cluster.text, style })
-      if (cluster.width === 2) this.set(next + 1, { text: '', style })
+      for (let extra = 1; extra < cluster.width; extra += 1)
+        this.set(next + extra, { text: '', style })
       next += cluster.width
     }
     return next

@@ -11,6 +11,25 @@ test('width counts columns: marks take none, wide signs two, control characters 
   ).toEqual([3, 1, 4, 2, 5, 1, 0])
 })
 
+test.each([
+  ['✅', 2],
+  ['❌⭐', 4],
+  ['🇩🇪', 2],
+  ['🇩🇪🇯🇵', 4],
+  ['👍🏽', 2],
+  ['1\ufe0f\u20e3', 2],
+  ['▶\ufe0f', 2],
+  ['한글ｱa', 6],
+  ['\u1112\u1161\u11ab', 2],
+  ['\u200b', 0],
+])('%s is %d columns wide', (text, width) => {
+  expect(widthOf(text)).toBe(width)
+})
+
+test('truncation does not split a flag', () => {
+  expect(cutTo('🇩🇪🇯🇵🇫🇷', 4, false)).toBe('🇩🇪…')
+})
+
 test('a text from outside cannot steer the terminal', () => {
   const texts = clustersOf('a\u001b\u009b\n\t\u202eb\ud800', false).map(({ text }) => text)
 
