@@ -14,6 +14,9 @@ export type RecordedOf<K extends EventKind> = K extends '*'
 /** Gets a chronicled event. What it returns changes nothing in the run. */
 export type RunListener<K extends EventKind = '*'> = (recorded: RecordedOf<K>) => void
 
+/** The emitter's event map: each kind has its own payload type. */
+type RunEventMap = { [K in EventKind]: [recorded: RecordedOf<K>] }
+
 interface Registration {
   readonly listener: unknown
   readonly guarded: (recorded: Recorded) => void
@@ -26,7 +29,7 @@ interface Registration {
  * Then `rethrow` hands on what was thrown.
  */
 export class RunEvents implements WorldSink {
-  private readonly emitter = new EventEmitter<string>()
+  private readonly emitter = new EventEmitter<RunEventMap>()
   private readonly registrations = new Map<EventKind, Registration[]>()
   private thrown: { readonly value: unknown } | undefined
 
@@ -54,7 +57,7 @@ export class RunEvents implements WorldSink {
 
   /** Whether a listener would hear an event of this kind. */
   wants(kind: string): boolean {
-    return this.emitter.listenerCount(kind) > 0 || this.emitter.listenerCount('*') > 0
+    return this.emitter.listenerCount(kind as EventKind) > 0 || this.emitter.listenerCount('*') > 0
   }
 
   /** True when there has ever been a listener. */
@@ -65,9 +68,10 @@ export class RunEvents implements WorldSink {
   /** Tells those who listen for the kind, then those who listen for everything. */
   emit(event: Stamped): void {
     if (this.registrations.size === 0) return
-    const { kind } = event.event as TraceEvent
-    if (this.registrations.has(kind)) this.emitter.emit(kind, event)
-    if (this.registrations.has('*')) this.emitter.emit('*', event)
+    const args = [event] as RunEventMap[TraceEvent['kind']]
+    const { kind } = args[0].event
+    if (this.registrations.has(kind)) this.emitter.emit(kind, ...args)
+    if (this.registrations.has('*')) this.emitter.emit('*', args[0])
   }
 
   /** The same for repeated events. */
