@@ -1,3 +1,4 @@
+import { varintSize } from '../../base/varint.ts'
 import { fieldsOf, isZero, type PlannedField } from './field-descriptors.ts'
 import type { Draft, MessageName } from './schema.ts'
 
@@ -28,16 +29,8 @@ function sizeOfItem({ message, type }: PlannedField, value: unknown): number {
   }
   if (isZero(type, value)) return 0
   if (type === 'bytes' || type === 'string') return withLength((value as string).length)
-  if (type === 'bool') return 1
-  // Negative numbers take ten bytes.
-  return Number(value) < 0 ? 10 : varintSize(Number(value))
+  return varintSize(Number(value))
 }
 
 /** The same with the length in front of it. */
 export const withLength = (size: number): number => varintSize(size) + size
-
-function varintSize(value: number): number {
-  let size = 1
-  for (let bound = 128; value >= bound; bound *= 128) size += 1
-  return size
-}

@@ -1,4 +1,5 @@
-import { type Change, type Int64Text, NONE } from './event.ts'
+import { encodeVarint } from '../../base/varint.ts'
+import { type Change, NONE } from './event.ts'
 
 // How the database of a member holds changes, in bytes with one character each.
 
@@ -32,32 +33,10 @@ export function valueBytes({
   lease,
   isDelete,
 }: Change): string {
-  const keyField = `\x0a${varint(key.length)}${key}`
+  const keyField = `\x0a${encodeVarint(key.length)}${key}`
   if (isDelete) return keyField
-  const revisions = `\x10${varint(createRevision)}\x18${varint(modRevision)}`
-  const valueField = value === '' ? '' : `\x2a${varint(value.length)}${value}`
-  const leaseField = lease === NONE ? '' : `\x30${longVarint(lease)}`
-  return `${keyField}${revisions}\x20${varint(version)}${valueField}${leaseField}`
-}
-
-/** A whole number that is not negative, as protobuf's messages have it. */
-export function varint(value: number): string {
-  let bytes = ''
-  let rest = value
-  while (rest > 127) {
-    bytes += String.fromCharCode((rest % 128) | 128)
-    rest = Math.floor(rest / 128)
-  }
-  return bytes + String.fromCharCode(rest)
-}
-
-/** The same of 64 bits; negative numbers take ten bytes. */
-export function longVarint(value: Int64Text): string {
-  let bytes = ''
-  let rest = BigInt.asUintN(64, BigInt(value))
-  while (rest > 127n) {
-    bytes += String.fromCharCode(Number(rest & 127n) | 128)
-    rest >>= 7n
-  }
-  return bytes + String.fromCharCode(Number(rest))
+  const revisions = `\x10${encodeVarint(createRevision)}\x18${encodeVarint(modRevision)}`
+  const valueField = value === '' ? '' : `\x2a${encodeVarint(value.length)}${value}`
+  const leaseField = lease === NONE ? '' : `\x30${encodeVarint(lease)}`
+  return `${keyField}${revisions}\x20${encodeVarint(version)}${valueField}${leaseField}`
 }

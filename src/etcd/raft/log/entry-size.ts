@@ -1,3 +1,4 @@
+import { varintSize } from '../../../base/varint.ts'
 import type { ConfChange } from '../conf-change.ts'
 import type { Entry } from './entry.ts'
 
@@ -57,10 +58,4 @@ function changeSize({ transition, operations, context }: ConfChange): number {
 /** A field of `count` bytes: its tag, its length and the bytes; left out when there are none. */
 function bytesSize(count: number): number {
   return count === 0 ? 0 : 1 + varintSize(count) + count
-}
-
-function varintSize(value: number): number {
-  let size = 1
-  for (let bound = 128; value >= bound; bound *= 128) size += 1
-  return size
 }

@@ -1,5 +1,6 @@
 import { readFirstObject } from '../../../base/go/json-syntax.ts'
 import { numberField, textField } from '../../../base/json.ts'
+import { encodeVarint } from '../../../base/varint.ts'
 import { command, type JoinCommand } from '../apply/command.ts'
 
 /** Version of the peer protocol that 0.4 speaks. Source: etcd v0.4.9, store/v2. */
@@ -70,11 +71,5 @@ export function readJoinRequest(body: string): JoinReading {
  * Source: etcd v0.4.9, server/join_command.go, Apply; Go, encoding/binary, PutUvarint.
  */
 export function encodeIndex(index: number): string {
-  let rest = index
-  let bytes = ''
-  while (rest >= 0x80) {
-    bytes += String.fromCharCode((rest % 0x80) + 0x80)
-    rest = Math.floor(rest / 0x80)
-  }
-  return (bytes + String.fromCharCode(rest)).padEnd(8, '\0')
+  return encodeVarint(index).padEnd(8, '\0')
 }

@@ -1,6 +1,7 @@
 import { goQuote } from '../../../base/go/quote.ts'
 import { numberField, parseFields, textField } from '../../../base/json.ts'
 import { memoizeLast } from '../../../base/memoize.ts'
+import { decodeVarint } from '../../../base/varint.ts'
 import { goDialFailure } from '../../../sim/network/go-errors.ts'
 import type { ConnectionFailure } from '../../../sim/network/http.ts'
 import { targetOf } from '../../../sim/network/request-url.ts'
@@ -81,7 +82,7 @@ export function decideConfig(
  * Source: etcd v0.4.9, server/client.go, AddMachine.
  */
 export function decideJoin(answer: PeerAnswer): JoinDecision {
-  if (answer.status === 200) return { kind: 'joined', index: decodeIndex(answer.body) }
+  if (answer.status === 200) return { kind: 'joined', index: decodeVarint(answer.body.slice(0, 8)) }
   const error = parseFields(answer.body)
   if (error === undefined) return unreadable('join')
   const code = numberField(error, 'errorCode')
@@ -135,17 +136,4 @@ function failureText(connectionFailure: ConnectionFailure, url: string): string 
     default:
       return goDialFailure(targetOf(url)?.endpoint ?? NOWHERE, connectionFailure) ?? ''
   }
-}
-
-/** The unsigned varint at the start of a join's answer; 0 for none. */
-function decodeIndex(bytes: string): number {
-  let index = 0
-  let weight = 1
-  for (let position = 0; position < Math.min(bytes.length, 8); position += 1) {
-    const byte = bytes.charCodeAt(position)
-    index += (byte % 0x80) * weight
-    if (byte < 0x80) break
-    weight *= 0x80
-  }
-  return index
 }

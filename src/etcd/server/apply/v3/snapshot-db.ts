@@ -1,9 +1,10 @@
 import { hashSync } from 'bcryptjs'
 import { hashDigits } from '../../../../base/hash.ts'
+import { encodeVarint } from '../../../../base/varint.ts'
 import { textFromBytes } from '../../../../sim/network/http.ts'
 import type { Permission, User, Users } from '../../../auth/store.ts'
 import type { Leases } from '../../../lease/lessor.ts'
-import { bigEndian, longVarint, revisionBytes, valueBytes, varint } from '../../../mvcc/encoding.ts'
+import { bigEndian, revisionBytes, valueBytes } from '../../../mvcc/encoding.ts'
 import type { Int64Text } from '../../../mvcc/event.ts'
 import type { Mvcc } from '../../../mvcc/mvcc.ts'
 import { decimalId } from '../../ids.ts'
@@ -54,7 +55,7 @@ function compactionOf({ compacted }: Mvcc): Entries {
 const leasesOf = ({ byId }: Leases): Entries =>
   [...byId.values()].map(({ id, ttlSeconds }) => [
     eightBytes(id),
-    `\x08${longVarint(id)}\x10${varint(ttlSeconds)}`,
+    `\x08${encodeVarint(id)}\x10${encodeVarint(ttlSeconds)}`,
   ])
 
 function eightBytes(id: Int64Text): string {
@@ -63,14 +64,14 @@ function eightBytes(id: Int64Text): string {
 }
 
 const alarmBytes = ({ memberId, alarm }: Alarm): string =>
-  `${memberId === '0' ? '' : `\x08${longVarint(memberId)}`}\x10${varint(alarm)}`
+  `${memberId === '0' ? '' : `\x08${encodeVarint(memberId)}`}\x10${encodeVarint(alarm)}`
 
 const usersOf = ({ users }: Users): Entries =>
   [...users].map(([name, user]) => [name, userBytes(name, user)])
 
 /** A field of a message with bytes in it; nothing of empty ones. */
 const field = (number: number, bytes: string): string =>
-  bytes === '' ? '' : `${varint(number * 8 + 2)}${varint(bytes.length)}${bytes}`
+  bytes === '' ? '' : `${encodeVarint(number * 8 + 2)}${encodeVarint(bytes.length)}${bytes}`
 
 /** Source: etcd v3.4.23, auth/authpb/auth.proto, User. */
 function userBytes(name: string, { password, roles }: User): string {
@@ -92,7 +93,7 @@ const roleBytes = (name: string, permissions: readonly Permission[]): string =>
   `${field(1, name)}${permissions.map((one) => field(2, permissionBytes(one))).join('')}`
 
 const permissionBytes = ({ permType, key, rangeEnd }: Permission): string =>
-  `${permType === 0 ? '' : `\x08${varint(permType)}`}${field(2, key)}${field(3, rangeEnd)}`
+  `${permType === 0 ? '' : `\x08${encodeVarint(permType)}`}${field(2, key)}${field(3, rangeEnd)}`
 
 /** Source: etcd v3.4.23, etcdserver/api/membership/member.go, Member. */
 function memberJson({ id, peerUrls, isLearner, name, clientUrls }: Member): string {
