@@ -141,13 +141,17 @@ function fragmentsOf(message: WatchMessage, mostBytes: number): readonly WatchMe
   }
   const parts: WatchMessage[] = []
   let events: Draft<'Event'>[] = []
+  const emptySize = sizeOfMessage('WatchResponse', { ...message, fragment: true, events: [] })
+  let size = emptySize
   for (const event of message.events) {
-    const larger = { ...message, fragment: true, events: [...events, event] }
-    if (events.length > 0 && sizeOfMessage('WatchResponse', larger) >= mostBytes) {
+    const eventSize = sizeOfMessage('WatchResponse', { events: [event] })
+    if (events.length > 0 && size + eventSize >= mostBytes) {
       parts.push({ ...message, fragment: true, events })
       events = []
+      size = emptySize
     }
     events.push(event)
+    size += eventSize
   }
   return [...parts, { ...message, events }]
 }
