@@ -5,7 +5,7 @@ import { goQuote } from './quote.ts'
 const END = 'unexpected end of JSON input'
 
 /** Deepest nesting that is read. Source: Go 1.19, encoding/json/scanner.go, maxNestingDepth. */
-const DEEPEST = 10_000
+const MAX_DEPTH = 10_000
 
 /** Where reading stands: a place in the text, or what is wrong there. */
 type Reading = number | string
@@ -16,7 +16,7 @@ type Reading = number | string
  * Source: Go 1.19, encoding/json/scanner.go, checkValid.
  */
 export function jsonComplaint(text: string): string | undefined {
-  const end = readValue(text, skipBlanks(text, 0), 0)
+  const end = readValue(text, skipBlanks(text, 0))
   if (typeof end === 'string') return end
   const rest = skipBlanks(text, end)
   return rest < text.length ? wrongAt(text, rest, 'after top-level value') : undefined
@@ -74,10 +74,10 @@ export type NextValue =
 export function nextJsonValue(text: string, place: number): NextValue {
   const from = skipBlanks(text, place)
   if (from === text.length) return { kind: 'end' }
-  const to = readValue(text, from, 0)
+  const to = readValue(text, from)
   if (typeof to === 'number') return { kind: 'value', from, to }
   // A complaint that another character would change is about the end of the text.
-  const isOpen = to === END || readValue(`${text}!`, from, 0) !== to
+  const isOpen = to === END || readValue(`${text}!`, from) !== to
   return refused(isOpen ? 'unexpected EOF' : to)
 }
 
@@ -116,14 +116,65 @@ function quoteCharacter(character: string): string {
   return `'${goQuote(byte).slice(1, -1)}'`
 }
 
-function readValue(text: string, place: number, depth: number): Reading {
-  if (depth > DEEPEST) return 'exceeded max depth'
+/** Iterative, because the nesting that Go allows would overflow the JavaScript stack. */
+function readValue(text: string, start: number): Reading {
+  // The closing bracket of each open object or array, innermost last.
+  const closers: string[] = []
+  let offset: Reading = start
+  while (typeof offset === 'number') {
+    const closer = CLOSERS.get(text.charAt(offset))
+    if (closer === undefined) {
+      const end = readScalar(text, offset)
+      if (typeof end === 'string' || closers.length === 0) return end
+      offset = skipBlanks(text, end)
+    } else {
+      if (closers.length === MAX_DEPTH) return wrongAt(text, offset, 'exceeded max depth')
+      closers.push(closer)
+      offset = skipBlanks(text, offset + 1)
+      if (text.charAt(offset) !== closer) {
+        if (closer === '}') offset = readKey(text, offset)
+        continue
+      }
+    }
+    while (text.charAt(offset) === closers.at(-1)) {
+      closers.pop()
+      if (closers.length === 0) return offset + 1
+      offset = skipBlanks(text, offset + 1)
+    }
+    offset = readSeparator(text, offset, closers.at(-1) === '}')
+  }
+  return offset
+}
+
+const CLOSERS: ReadonlyMap<string, string> = new Map([
+  ['{', '}'],
+  ['[', ']'],
+])
+
+/** Reads a comma and, in an object, the next key. Returns the offset of the next value. */
+function readSeparator(text: string, start: number, isInObject: boolean): Reading {
+  if (text.charAt(start) !== ',') {
+    return wrongAt(text, start, isInObject ? 'after object key:value pair' : 'after array element')
+  }
+  const next = skipBlanks(text, start + 1)
+  return isInObject ? readKey(text, next) : next
+}
+
+/** Reads an object key and its colon. Returns the offset of the value. */
+function readKey(text: string, start: number): Reading {
+  if (text.charAt(start) !== '"') {
+    return wrongAt(text, start, 'looking for beginning of object key string')
+  }
+  const end = readString(text, start)
+  if (typeof end === 'string') return end
+  const colon = skipBlanks(text, end)
+  if (text.charAt(colon) !== ':') return wrongAt(text, colon, 'after object key')
+  return skipBlanks(text, colon + 1)
+}
+
+function readScalar(text: string, place: number): Reading {
   const first = text.charAt(place)
   switch (first) {
-    case '{':
-      return readObject(text, place, depth)
-    case '[':
-      return readArray(text, place, depth)
     case '"':
       return readString(text, place)
     case 't':
@@ -145,41 +196,6 @@ function readLiteral(text: string, start: number, literal: string): Reading {
     return wrongInside(text, start + offset, `in literal ${literal} (expecting '${expected}')`)
   }
   return start + literal.length
-}
-
-function readObject(text: string, start: number, depth: number): Reading {
-  let place = skipBlanks(text, start + 1)
-  if (text.charAt(place) === '}') return place + 1
-  while (place < text.length) {
-    if (text.charAt(place) !== '"') {
-      return wrongAt(text, place, 'looking for beginning of object key string')
-    }
-    const key = readString(text, place)
-    if (typeof key === 'string') return key
-    const colon = skipBlanks(text, key)
-    if (text.charAt(colon) !== ':') return wrongAt(text, colon, 'after object key')
-    const value = readValue(text, skipBlanks(text, colon + 1), depth + 1)
-    if (typeof value === 'string') return value
-    place = skipBlanks(text, value)
-    if (text.charAt(place) === '}') return place + 1
-    if (text.charAt(place) !== ',') return wrongAt(text, place, 'after object key:value pair')
-    place = skipBlanks(text, place + 1)
-  }
-  return END
-}
-
-function readArray(text: string, start: number, depth: number): Reading {
-  let place = skipBlanks(text, start + 1)
-  if (text.charAt(place) === ']') return place + 1
-  while (place < text.length) {
-    const value = readValue(text, place, depth + 1)
-    if (typeof value === 'string') return value
-    place = skipBlanks(text, value)
-    if (text.charAt(place) === ']') return place + 1
-    if (text.charAt(place) !== ',') return wrongAt(text, place, 'after array element')
-    place = skipBlanks(text, place + 1)
-  }
-  return END
 }
 
 function readString(text: string, start: number): Reading {

@@ -3,8 +3,9 @@ import { goQuote } from '../../base/go/quote.ts'
 import { isFields } from '../../base/json.ts'
 import { bytesFromText, textFromBytes } from '../../sim/network/http.ts'
 import { readBase64 } from './base64.ts'
+import { failureOf } from './errors.ts'
 import { fieldsOf, type PlannedField } from './field-descriptors.ts'
-import type { Message, MessageName } from './schema.ts'
+import { MAX_MESSAGE_DEPTH, type Message, type MessageName } from './schema.ts'
 
 /** A message, or why its text is refused, in the words of Go's libraries. */
 export type MessageReading<N extends MessageName> =
@@ -76,7 +77,7 @@ const literalOf = (value: unknown): string | undefined =>
   typeof value === 'string' && value.startsWith(NUMBER) ? value.slice(NUMBER.length) : undefined
 
 function decodeValue<N extends MessageName>(name: N, value: unknown): MessageReading<N> {
-  const reader: Reader = { complaint: undefined }
+  const reader: Reader = { complaint: undefined, depth: 0 }
   const message = decode(reader, name, value) as Message<N>
   const { complaint } = reader
   return complaint === undefined ? { kind: 'message', message } : { kind: 'refused', complaint }
@@ -85,6 +86,8 @@ function decodeValue<N extends MessageName>(name: N, value: unknown): MessageRea
 /** Holds the first complaint. */
 interface Reader {
   complaint: string | undefined
+  /** Number of messages that enclose the current value. */
+  depth: number
 }
 
 /**
@@ -98,6 +101,12 @@ const LIST = '[]json.RawMessage'
 
 function decode(reader: Reader, name: MessageName, value: unknown): object {
   const message: Record<string, unknown> = {}
+  if (reader.depth >= MAX_MESSAGE_DEPTH) {
+    // etcd decodes such a transaction, and then rejects it with this error.
+    complain(reader, failureOf('too-many-operations').text)
+    return message
+  }
+  reader.depth += 1
   const isObject = isFields(value) && !Array.isArray(value)
   if (!isObject && value !== null) mismatch(reader, value, OBJECT)
   for (const field of fieldsOf(name)) {
@@ -106,6 +115,7 @@ function decode(reader: Reader, name: MessageName, value: unknown): object {
       ? decodeList(reader, field, given)
       : decodeItem(reader, field, given ?? null)
   }
+  reader.depth -= 1
   return message
 }
 

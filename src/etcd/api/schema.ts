@@ -255,6 +255,12 @@ export const MESSAGES = {
   ProclaimRequest: { leader: [1, 'LeaderKey'], value: [2, 'bytes'] },
 } as const satisfies Readonly<Record<string, Readonly<Record<string, Field>>>>
 
+/**
+ * Decoders stop at this nesting depth, so that a request cannot exhaust the stack. Only transactions
+ * nest, two messages per level, and etcd's default `--max-txn-ops` allows 128 levels.
+ */
+export const MAX_MESSAGE_DEPTH = 500
+
 /** Names of messages. */
 export type MessageName = keyof typeof MESSAGES
 

@@ -62,3 +62,19 @@ test('what is written is read back', () => {
     }),
   )
 })
+
+const nestedTxn = (levels: number, innermost: string): string =>
+  `${'{"success":[{"request_txn":'.repeat(levels)}${innermost}${'}]}'.repeat(levels)}`
+
+test('reads transactions nested as deeply as etcd allows', () => {
+  expect(readMessage('TxnRequest', nestedTxn(128, '{}')).kind).toBe('message')
+})
+
+test.each([
+  ['etcdserver: too many operations in txn request', nestedTxn(3000, '{}')],
+  ["invalid character 'x' looking for beginning of value", nestedTxn(3000, 'x')],
+  ['unexpected EOF', '{"a":'.repeat(9999)],
+  ["invalid character '[' exceeded max depth", '['.repeat(100_000)],
+])('rejects extreme nesting with "%s" instead of overflowing the stack', (complaint, text) => {
+  expect(readMessage('TxnRequest', text)).toEqual({ kind: 'refused', complaint })
+})
