@@ -137,6 +137,17 @@ test('a failure has the words that clients know it by', async () => {
   expect([status, text]).toEqual(['5', 'etcdserver: requested lease not found'])
 })
 
+test('rejects a transaction with 40,000 empty comparisons as etcd 3.4.23 does', async () => {
+  await open()
+  const response = call('/etcdserverpb.KV/Txn')
+
+  response.stream.end(framed('\x0a\x00'.repeat(40_000)))
+  await response.ended
+
+  expect(response.status).toBe('3')
+  expect(response.text).toBe('etcdserver: too many operations in txn request')
+})
+
 test('who watches the health of a server hears of it at once, and goes on listening', async () => {
   await open()
   const watch = async (service: string) => {
