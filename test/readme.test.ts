@@ -37,15 +37,15 @@ function sourceOf(file: string): string {
   return readFileSync(new URL(`../src/${file}`, import.meta.url), 'utf8')
 }
 
-/** The package by its name is the package's source here, and a reader's program one of our tests'. */
+/** Redirects a snippet's imports to the sources and to the example projects. */
 const withSource = (snippet: string): string =>
   snippet
     .replaceAll("from 'etcdsim/node'", "from '../src/node.ts'")
     .replaceAll("from 'etcdsim'", "from '../src/index.ts'")
     .replaceAll("from 'etcdsim/testing'", "from '../src/frontends/testing/testing.ts'")
     .replaceAll("from 'etcdsim/fast-check'", "from '../src/frontends/testing/fast-check.ts'")
-    .replaceAll("from '../src/elect'", "from './frontends/frontends/testing/programs/elect.ts'")
-    .replaceAll("from '../src/tickets'", "from './frontends/frontends/testing/programs/tickets.ts'")
+    .replaceAll("'../src/election'", "'../docs/examples/leader-election/src/election.ts'")
+    .replaceAll("'../src/tickets'", "'../docs/examples/distributed-lock/src/tickets.ts'")
 
 const files: URL[] = []
 const usual = fc.readConfigureGlobal()
@@ -60,15 +60,6 @@ afterAll(() => {
 
 test('the README shows at least one snippet', () => {
   expect(snippets.length).toBeGreaterThan(0)
-})
-
-test.each(['tickets', 'elect'])('the guide shows the program %s as it is tested', (name) => {
-  const program = readFileSync(
-    new URL(`frontends/testing/programs/${name}.ts`, import.meta.url),
-    'utf8',
-  )
-
-  expect(pageOf('tests.md')).toContain(`\`src/${name}.ts\`:\n\n\`\`\`ts\n${program}\`\`\`\n`)
 })
 
 test('docstrings show examples', () => {

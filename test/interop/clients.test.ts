@@ -1,25 +1,24 @@
-import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { existsSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { requireInput } from '../support/required-input.ts'
 import { run } from './child.ts'
 import { type ServedWorld, serve, storyHere } from './served-world.ts'
 
-const GUIDE = readFileSync(new URL('../../docs/guide/serve.md', import.meta.url), 'utf8')
-const folder = mkdtempSync(join(tmpdir(), 'etcdsim-clients-'))
+const example = (path: string): string =>
+  fileURLToPath(new URL(`../../docs/examples/${path}`, import.meta.url))
 
-/** The guide's example in a language, that asks a member of this test. */
-function exampleIn(language: string, ready: (client: string) => string): string {
-  const [, text = ''] =
-    new RegExp(`^\`\`\`${language}\n([\\s\\S]*?)^\`\`\`$`, 'm').exec(GUIDE) ?? []
-  const file = join(folder, `example.${language}`)
-  writeFileSync(file, ready(text))
-  return file
-}
+const hasPython = requireInput({
+  name: 'python',
+  isPresent: existsSync('/usr/lib/python3/dist-packages/etcd3'),
+  hint: 'On Debian, install python3-etcd3.',
+})
 
-/** Debian's `python3-etcd3`, and `golang-go` with `golang-etcd-server-dev`. */
-const isPythonHere = existsSync('/usr/lib/python3/dist-packages/etcd3')
-const isGoHere = existsSync('/usr/bin/go') && existsSync('/usr/share/gocode/src/go.etcd.io/etcd')
+const hasGo = requireInput({
+  name: 'go',
+  isPresent: existsSync('/usr/bin/go') && existsSync('/usr/share/gocode/src/go.etcd.io/etcd'),
+  hint: 'On Debian, install golang-go and golang-etcd-server-dev.',
+})
 
 let world: ServedWorld | undefined
 afterAll(() => world?.stop())
@@ -27,46 +26,38 @@ beforeAll(async () => {
   world = await serve(storyHere('three-members.yaml'), '--at', '10s', '--base', '127.77.10')
 })
 
-test('the example for Node writes and reads', async () => {
-  const package_ = import.meta.resolve('etcd3')
-  const file = exampleIn('js', (text) =>
-    text
-      .replace("'etcd3'", `'${package_}'`)
-      .replace('new Etcd3()', "new Etcd3({ hosts: '127.77.10.11:2379' })"),
-  )
+// All examples write the same key, so a failed write must not find an earlier example's value.
+beforeEach(async () => {
+  const { code } = await run(['etcdctl', '--endpoints', '127.77.10.11:2379', 'del', 'colour'])
+  expect(code).toBe(0)
+})
 
-  const { out, err } = await run([
-    process.execPath,
-    '--input-type=module',
-    '-e',
-    readFileSync(file, 'utf8'),
-  ])
+test('the Node example writes and reads a key', async () => {
+  const env = { ETCD_ENDPOINT: '127.77.10.11:2379' }
+
+  const { out, err } = await run([process.execPath, example('client-node/client.js')], { env })
 
   expect([out, err]).toEqual(['green\n', ''])
 })
 
-test.skipIf(!isPythonHere)('the example for Python writes and reads', async () => {
-  const file = exampleIn('python', (text) =>
-    `${text}print(value)\n`.replace('client()', "client(host='127.77.10.12')"),
-  )
+test.runIf(hasPython)('the Python example writes and reads a key', async () => {
+  const env = { ETCD_ENDPOINT: '127.77.10.12:2379' }
 
-  const { out, err } = await run(['/usr/bin/python3', file])
+  const { out, err } = await run(['/usr/bin/python3', example('client-python/client.py')], { env })
 
-  expect([out, err]).toEqual(["b'green'\n", ''])
+  expect([out, err]).toEqual(['green\n', ''])
 })
 
-test.skipIf(!isGoHere)('the example for Go writes and reads', async () => {
-  const file = exampleIn('go', (text) =>
-    [
-      'package main',
-      'import ("context"; "fmt"; "log"; "go.etcd.io/etcd/clientv3")',
-      `func main() {\n${text.replace('127.0.0.1', '127.77.10.13')}`,
-      'fmt.Println(string(answer.Kvs[0].Value), err) }',
-    ].join('\n'),
-  )
-  const env = { GO111MODULE: 'off', GOPATH: '/usr/share/gocode', GOFLAGS: '-p=1' }
+// The first run compiles gRPC and the client.
+test.runIf(hasGo)('the Go example writes and reads a key', { timeout: 600_000 }, async () => {
+  const env = {
+    ETCD_ENDPOINT: '127.77.10.13:2379',
+    GO111MODULE: 'off',
+    GOPATH: '/usr/share/gocode',
+    GOFLAGS: '-p=1',
+  }
 
-  const { out, err } = await run(['/usr/bin/go', 'run', file], { env })
+  const { out, err } = await run(['/usr/bin/go', 'run', example('client-go/main.go')], { env })
 
-  expect([out, err]).toEqual(['green <nil>\n', ''])
+  expect([out, err]).toEqual(['green\n', ''])
 })

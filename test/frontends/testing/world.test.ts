@@ -5,7 +5,6 @@ import { boots, faults, requests } from '../../../src/frontends/testing/fast-che
 import { simulate, tally } from '../../../src/frontends/testing/testing.ts'
 import { type Program, runScenario, type Scenario, scenario, seconds } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
-import { valueIn } from './programs/properties.ts'
 
 const FILES = ['.etcdsim/own-claim.yaml', '.etcdsim/broken.yaml', '.etcdsim/own-program.ndjson']
 
@@ -25,7 +24,7 @@ test('a cluster answers, loses its leader, and settles', async () => {
       const off = world.run.machines().filter(({ power }) => power === 'off')
       world.settle()
       const read = world.ask({ get: { key: '/a', via: off[0]?.name ?? '' } })
-      return [write.status, off.length, valueIn(read.body)]
+      return [write.status, off.length, JSON.parse(read.body).node?.value]
     },
   )
 

@@ -1,13 +1,22 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { sell, sellUnchecked } from '../../../docs/examples/compare-and-swap/src/inventory.ts'
+import { noSaleIsLost } from '../../../docs/examples/compare-and-swap/test/property.ts'
+import { watchKey, watchKeyWithoutIndex } from '../../../docs/examples/config-watch/src/watch.ts'
+import { watchersConverge } from '../../../docs/examples/config-watch/test/property.ts'
+import {
+  issueTicket,
+  issueTicketUnfenced,
+} from '../../../docs/examples/distributed-lock/src/tickets.ts'
+import { ticketsAreUnique } from '../../../docs/examples/distributed-lock/test/property.ts'
+import {
+  campaign,
+  campaignWithoutDeadline,
+} from '../../../docs/examples/leader-election/src/election.ts'
+import { atMostOneLeader } from '../../../docs/examples/leader-election/test/property.ts'
 import { faults } from '../../../src/frontends/testing/fast-check.ts'
 import { type Fault, simulate, type World } from '../../../src/frontends/testing/testing.ts'
 import { seconds } from '../../../src/index.ts'
-import { elect, electByHearsay } from './programs/elect.ts'
-import { copiesAgree, oneLeads, stockIsRight, ticketsDiffer } from './programs/properties.ts'
-import { followKey, followNews } from './programs/settings.ts'
-import { sell, sellBlindly } from './programs/stock.ts'
-import { draw, drawBlindly } from './programs/tickets.ts'
 
 type Claim = (world: World) => Promise<void>
 
@@ -25,20 +34,20 @@ const pause = (machine: string, at: number): Fault => ({
 const CASES: readonly (readonly [string, Claim, Claim, readonly Fault[]])[] = [
   [
     'a leader without a clock',
-    oneLeads(elect),
-    oneLeads(electByHearsay),
+    atMostOneLeader(campaign),
+    atMostOneLeader(campaignWithoutDeadline),
     [{ at: seconds(0.1), lasts: seconds(20), does: alone('m2') }],
   ],
   [
     'a lock held too long',
-    stockIsRight(sell),
-    stockIsRight(sellBlindly),
+    noSaleIsLost(sell),
+    noSaleIsLost(sellUnchecked),
     [pause('m1', 1), pause('m2', 9), pause('m3', 17), pause('m1', 25)],
   ],
   [
     'a watch from a stale index',
-    copiesAgree(followKey),
-    copiesAgree(followNews),
+    watchersConverge(watchKey),
+    watchersConverge(watchKeyWithoutIndex),
     [{ at: 0, lasts: seconds(5), does: alone('m1') }],
   ],
 ]
@@ -63,7 +72,7 @@ describe.each(CASES)('%s', (_, right, wrong, faults) => {
 test('a lock that two hold shrinks to one pause, in which the right program holds', async () => {
   const pauses = faults(3, { kinds: ['pause'] })
   const property = fc.asyncProperty(pauses, fc.constant(1), (faults, seed) =>
-    simulate(3, { seed, faults }, ticketsDiffer(drawBlindly)),
+    simulate(3, { seed, faults }, ticketsAreUnique(issueTicketUnfenced)),
   )
 
   const { counterexample } = await fc.check(property, { seed: 3, numRuns: 12 })
@@ -71,7 +80,7 @@ test('a lock that two hold shrinks to one pause, in which the right program hold
   const [found = [], seed = 0] = counterexample ?? []
   expect(found.map(({ does }) => does)).toEqual([{ kind: 'pause', machine: 'm2' }])
   const judged = await simulate(3, { seed, faults: found }, async (world) => {
-    await ticketsDiffer(draw)(world)
+    await ticketsAreUnique(issueTicket)(world)
     return world.linearizability().kind
   })
   expect(judged).toBe('linearizable')

@@ -1,0 +1,131 @@
+// Tests the packed tarball as a user would install it: in an empty project, and in each Node example.
+// Needs access to the npm registry. After a failure the temporary projects are kept for inspection.
+
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { basename, join } from 'node:path'
+import { PACKAGE_FOLDER, packageVersion } from '../src/package.ts'
+
+const EXAMPLES = join(PACKAGE_FOLDER, 'docs/examples')
+
+const STACK_TRACE_PROGRAM = `
+import { scenario } from 'etcdsim'
+try {
+  scenario({})
+} catch (error) {
+  console.log(error.stack)
+}
+`
+
+const TYPESCRIPT_CONSUMER = `
+import fc from 'fast-check'
+import { type Run, runScenario, seconds } from 'etcdsim'
+import { faults } from 'etcdsim/fast-check'
+import { loadScenario } from 'etcdsim/node'
+import { simulate, type World } from 'etcdsim/testing'
+
+export const run: Run = runScenario(loadScenario('scenario.yaml'))
+export const property = fc.asyncProperty(faults(3), (faults) =>
+  simulate(3, { faults }, (world: World) => world.pass(seconds(1))),
+)
+
+// These calls would compile if an entry point's types had degraded to any.
+// @ts-expect-error
+runScenario(1)
+// @ts-expect-error
+loadScenario(1)
+// @ts-expect-error
+simulate()
+// @ts-expect-error
+faults(true)
+`
+
+/** Runs a command and returns its standard output. Throws, with that output, if it fails. */
+function exec(cwd: string, command: string, ...args: string[]): string {
+  return execFileSync(command, args, {
+    cwd,
+    encoding: 'utf8',
+    env: { ...process.env, NO_COLOR: '1' },
+    stdio: ['ignore', 'pipe', 'inherit'],
+  })
+}
+
+function install(project: string, ...args: string[]): void {
+  exec(project, 'npm', 'install', '--no-audit', '--no-fund', '--prefer-offline', ...args)
+}
+
+function step(title: string, action: () => void): void {
+  console.log(`- ${title}`)
+  action()
+}
+
+function checkTimeline(project: string): void {
+  const output = exec(project, 'npx', '--no', 'etcdsim')
+  const golden = readFileSync(join(PACKAGE_FOLDER, 'test/golden/new-cluster.txt'), 'utf8')
+  // The golden file has another footer, which names the commands to run next.
+  const timedRows = (text: string) => text.match(/^ +\d+\.\d{3}s .*$/gm)
+  assert.match(output, /LEADER/)
+  assert.deepEqual(timedRows(output), timedRows(golden))
+}
+
+function checkStackTrace(project: string): void {
+  writeFileSync(join(project, 'stack.js'), STACK_TRACE_PROGRAM)
+  // A minified bundle would have lost the function name and would have long lines.
+  assert.match(exec(project, 'node', 'stack.js'), /at scenario \(.*\.js:\d+:\d{1,2}\)/)
+  assert.match(
+    exec(project, 'node', '--enable-source-maps', 'stack.js'),
+    /src\/harness\/scenario\/build\.ts:\d+/,
+  )
+}
+
+function checkTypes(project: string): void {
+  const { devDependencies } = JSON.parse(readFileSync(join(PACKAGE_FOLDER, 'package.json'), 'utf8'))
+  const tools = ['typescript', '@types/node', 'fast-check']
+  install(project, ...tools.map((name) => `${name}@${devDependencies[name]}`))
+  const compilerOptions = { module: 'nodenext', strict: true, noEmit: true, types: ['node'] }
+  writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions }))
+  writeFileSync(join(project, 'consumer.ts'), TYPESCRIPT_CONSUMER)
+  exec(project, 'npx', '--no', 'tsc')
+}
+
+function checkExample(name: string): void {
+  const copy = join(workspace, name)
+  const filter = (path: string) => basename(path) !== 'node_modules'
+  cpSync(join(EXAMPLES, name), copy, { recursive: true, filter })
+  install(copy, '--no-save', tarball)
+  exec(copy, 'npm', 'test')
+}
+
+const workspace = mkdtempSync(join(tmpdir(), 'etcdsim-package-'))
+const tarball = join(workspace, `etcdsim-${packageVersion()}.tgz`)
+const emptyProject = join(workspace, 'empty')
+console.log(`Testing the package in ${workspace}`)
+
+step('pack', () => exec(PACKAGE_FOLDER, 'npm', 'pack', '--silent', '--pack-destination', workspace))
+step('install into an empty project', () => {
+  mkdirSync(emptyProject)
+  writeFileSync(join(emptyProject, 'package.json'), '{ "private": true, "type": "module" }')
+  install(emptyProject, tarball)
+})
+step('npx etcdsim replays the timeline', () => checkTimeline(emptyProject))
+step('stack traces are readable', () => checkStackTrace(emptyProject))
+step('a TypeScript consumer of all entry points compiles', () => checkTypes(emptyProject))
+for (const name of readdirSync(EXAMPLES)) {
+  if (existsSync(join(EXAMPLES, name, 'package.json'))) {
+    step(`example ${name}`, () => checkExample(name))
+  }
+}
+
+rmSync(workspace, { recursive: true })
+console.log('The package works.')
