@@ -85,10 +85,21 @@ test('the guide names every story that comes with the package, and no other', ()
   expect([...rows].sort()).toEqual(packagedScenarios())
 })
 
-test('the README has a line for every folder of the source, and no other', () => {
-  const source = new URL('../src', import.meta.url)
-  const folders = readdirSync(source, { withFileTypes: true }).filter((item) => item.isDirectory())
-  const listed = [...README.matchAll(/^([a-z0-9]+)\/ +\S/gm)].map((match) => match[1])
+function foldersIn(path: string): string[] {
+  return readdirSync(new URL(`../src/${path}`, import.meta.url), { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => `${path}${name}/`)
+}
 
-  expect([...listed].sort()).toEqual(folders.map(({ name }) => name).sort())
+test('the README lists every group of src, and no other', () => {
+  const listed = README.match(/^[a-z0-9]+\/(?= +\S)/gm) ?? []
+
+  expect([...listed].sort()).toEqual(foldersIn('').sort())
+})
+
+test('the table in docs/architecture.md lists every folder of every group, and no other', () => {
+  const page = readFileSync(new URL('../docs/architecture.md', import.meta.url), 'utf8')
+  const listed = page.match(/(?<=^\| \[)[a-z0-9/]+(?=\])/gm) ?? []
+
+  expect([...listed].sort()).toEqual(foldersIn('').flatMap(foldersIn).sort())
 })
