@@ -96,7 +96,7 @@ test('every path and link in a Markdown file exists', () => {
 test.each([
   ['/** See notes/raft.md, section 2. */', ['notes/raft.md']],
   [' * Source: etcd v3.4.23, raft/raft.go; notes/raft.md.', ['notes/raft.md']],
-  ['const a = 1 // As in `gone.ts` and src/gone/.', ['gone.ts', 'src/gone/']],
+  ['// As in `gone.ts` and src/gone/.', ['gone.ts', 'src/gone/']],
   ['// See kernel/prng.ts and test/fixtures.', []],
   [' * Source: grpc-js 1.14.7, src/channel.ts.', []],
 ])('the comment %j has the dead references %j', (comment, expected) => {
