@@ -2,7 +2,6 @@
 export interface LineIndex {
   readonly keyLines: ReadonlyMap<string, readonly number[]>
   readonly elementLines: readonly number[]
-  readonly lineCount: number
 }
 
 const KEY = /^ *(?! )-? ?(.*?):/
@@ -27,7 +26,7 @@ export function indexLines(text: string): LineIndex {
     }
     if (ELEMENT.test(line)) elementLines.push(position + 1)
   }
-  return { keyLines, elementLines, lineCount: lines.length }
+  return { keyLines, elementLines }
 }
 
 /** First line of a key, from a line on; undefined when there is none. */
@@ -37,14 +36,18 @@ export function findKey(index: LineIndex, key: string, from: number): number | u
   return firstFrom(index.keyLines.get(key) ?? [], from)
 }
 
-/** First line of a list element, from a line on; undefined when there is none. */
-export function findElement(index: LineIndex, from: number): number | undefined {
-  return firstFrom(index.elementLines, from)
+/** The next `count` lines that look like list items, from line `from` on; fewer if they run out. */
+export function findElements(index: LineIndex, from: number, count: number): readonly number[] {
+  const first = lowerBound(index.elementLines, from)
+  return index.elementLines.slice(first, first + count)
 }
 
 const byNumber = (a: number, b: number): number => a - b
 
-function firstFrom(lines: readonly number[], from: number): number | undefined {
+const firstFrom = (lines: readonly number[], from: number): number | undefined =>
+  lines[lowerBound(lines, from)]
+
+function lowerBound(lines: readonly number[], from: number): number {
   let low = 0
   let high = lines.length
   while (low < high) {
@@ -52,5 +55,5 @@ function firstFrom(lines: readonly number[], from: number): number | undefined {
     if ((lines[middle] ?? 0) < from) low = middle + 1
     else high = middle
   }
-  return lines[low]
+  return low
 }

@@ -6,10 +6,9 @@ import { libyamlMessage } from '../../base/go/yaml-error.ts'
 import { readLibyaml } from '../../base/go/yaml-parse.ts'
 import { documentValue } from '../../base/go/yaml-value.ts'
 import { fitDocument } from './decode.ts'
-import { indexLines } from './line-locator.ts'
-import { CLOUD_CONFIG, type Schema, type StructSchema, typeName } from './schema.ts'
+import { CLOUD_CONFIG, typeName } from './schema.ts'
+import { hasExpectedType, listSettings, type Setting, type ValueType } from './settings.ts'
 import { classifyUserData, openUserData } from './user-data.ts'
-import { buildNode, childOf, goString, NO_NODE, type ValidatorNode } from './validator-node.ts'
 
 /** One line of the validator's report. */
 export interface ReportLine {
@@ -75,42 +74,32 @@ export function validateAsUpstream(raw: string): ValidatorRun {
 
 const WRONG_HEADER = 'must be "#cloud-config" or begin with "#!"'
 
-class ValidatorCrash extends Error {}
-
 function validateCloudConfig(text: string): ValidationResult {
   const lines: ReportLine[] = []
-  const root = parseRoot(text, lines)
-  try {
-    checkDiscoveryUrl(root, lines)
-    checkEncoding(root, lines)
-    checkStructure(root, CLOUD_CONFIG, lines)
-    checkValidity(root, CLOUD_CONFIG, lines)
-    checkWriteFiles(root, lines)
-    checkWriteFilesUnderCoreos(root, lines)
-  } catch (crash) {
-    if (!(crash instanceof ValidatorCrash)) throw crash
-    const message = `Failed while validating user_data (${goQuote(crash.message)})`
-    return { kind: 'crashed', message }
+  const settings = parseSettings(text, lines)
+  const panic = settings.map(patternPanic).find((message) => message !== undefined)
+  if (panic !== undefined) {
+    return { kind: 'crashed', message: `Failed while validating user_data (${goQuote(panic)})` }
   }
-  return { kind: 'report', lines }
+  return { kind: 'report', lines: [...lines, ...RULES.flatMap((rule) => settings.flatMap(rule))] }
 }
 
-/** The tree; after a YAML error its rules still run, on a node that is nothing. */
-function parseRoot(text: string, lines: ReportLine[]): ValidatorNode {
+/** A YAML error is added to `lines`, and the document is then validated as if it were null. */
+function parseSettings(text: string, lines: ReportLine[]): readonly Setting[] {
   const document = readLibyaml(text)
   if (document.kind === 'failed') {
     lines.push(yamlErrorLine(libyamlMessage(document)))
-    return NO_NODE
+    return listSettings(text, { kind: 'null' }, undefined)
   }
   const value = documentValue(document)
   if (value.kind === 'failed') {
     lines.push(yamlErrorLine(`YAML error: ${value.problem}`))
-    return NO_NODE
+    return listSettings(text, { kind: 'null' }, undefined)
   }
   // A root that is no map fills nothing: it looks like an empty document.
   const root =
     value.value.kind === 'map' ? value.value : { kind: 'map' as const, entries: new Map() }
-  return buildNode(root, fitDocument(document, CLOUD_CONFIG).value, indexLines(text))
+  return listSettings(text, root, fitDocument(document, CLOUD_CONFIG).value)
 }
 
 function yamlErrorLine(message: string): ReportLine {
@@ -119,121 +108,96 @@ function yamlErrorLine(message: string): ReportLine {
   return { line, kind: 'error', message: match?.[2] ?? message }
 }
 
-function checkDiscoveryUrl(root: ValidatorNode, lines: ReportLine[]): void {
-  const node = childOf(childOf(childOf(root, 'coreos'), 'etcd'), 'discovery')
-  if (node.kind === 'none' || parseRequestUri(goString(node)).kind === 'url') return
-  lines.push({ line: node.line, kind: 'warning', message: 'discovery URL is not valid' })
+type Rule = (setting: Setting) => readonly ReportLine[]
+
+/** A rule with a fixed message, for the non-null settings at one path. */
+function ruleAt(
+  path: string,
+  kind: ReportLine['kind'],
+  message: string,
+  isViolated: (value: string) => boolean,
+): Rule {
+  return (setting) =>
+    isSetAt(path, setting) && isViolated(formatValue(setting))
+      ? [{ line: setting.line, kind, message }]
+      : []
 }
 
-function checkEncoding(root: ValidatorNode, lines: ReportLine[]): void {
-  for (const file of childOf(root, 'write_files').children) {
-    const encoding = childOf(file, 'encoding')
-    if (encoding.kind === 'none') continue
-    const content = childOf(file, 'content')
-    if (decodeContent(goString(content), goString(encoding)).kind === 'decoded') continue
-    const message = `content cannot be decoded as ${goQuote(goString(encoding))}`
-    lines.push({ line: content.line, kind: 'error', message })
-  }
+const isSetAt = (path: string, setting: Setting): boolean =>
+  setting.path === path && setting.type !== 'null' && !setting.isShadowed
+
+/** The report is grouped by rule, in this order. */
+const RULES: readonly Rule[] = [
+  ruleAt(
+    'coreos.etcd.discovery',
+    'warning',
+    'discovery URL is not valid',
+    (url) => parseRequestUri(url).kind !== 'url',
+  ),
+  undecodableContent,
+  schemaWarnings,
+  patternMismatch,
+  // A plain prefix test on the directory, so /usrlocal/x is reported too.
+  ruleAt(
+    'write_files.*.path',
+    'error',
+    'file cannot be written to a read-only filesystem',
+    (path) => cleanPath(path.slice(0, path.lastIndexOf('/') + 1)).startsWith('/usr'),
+  ),
+  ruleAt('coreos.write_files', 'info', "write_files doesn't belong under coreos", () => true),
+]
+
+function undecodableContent(setting: Setting): readonly ReportLine[] {
+  if (!isSetAt('write_files.*.encoding', setting)) return []
+  const encoding = formatValue(setting)
+  const content = setting.siblings.find(({ name }) => name === 'content')
+  if (decodeContent(formatValue(content), encoding).kind === 'decoded') return []
+  const message = `content cannot be decoded as ${goQuote(encoding)}`
+  return [{ line: content?.line ?? 0, kind: 'error', message }]
 }
 
-/** Whether every key is known and every value of the wanted type. */
-function checkStructure(node: ValidatorNode, schema: Schema, lines: ReportLine[]): void {
-  if (!isCompatible(node, schema)) {
-    const message = `incorrect type for ${goQuote(node.name)} (want ${typeName(schema)})`
-    lines.push({ line: node.line, kind: 'warning', message })
-    return
-  }
-  if (schema.kind === 'list') {
-    for (const item of node.children) checkStructure(item, schema.of, lines)
-  } else if (schema.kind === 'struct') {
-    checkKeys(node, schema, lines)
-  }
+function schemaWarnings(setting: Setting): readonly ReportLine[] {
+  if (setting.isInsideMismatch) return []
+  const { line, schema } = setting
+  const name = goQuote(setting.name)
+  const warning = (message: string): ReportLine[] => [{ line, kind: 'warning', message }]
+  if (schema === undefined) return warning(`unrecognized key ${name}`)
+  const { deprecated } = schema
+  return [
+    ...(deprecated === undefined ? [] : warning(`deprecated key ${name} (${deprecated})`)),
+    ...(hasExpectedType(setting)
+      ? []
+      : warning(`incorrect type for ${name} (want ${typeName(schema)})`)),
+  ]
 }
 
-function checkKeys(node: ValidatorNode, schema: StructSchema, lines: ReportLine[]): void {
-  for (const child of node.children) {
-    const { line, name } = child
-    const field = schema.fields.get(name)
-    if (field === undefined) {
-      lines.push({ line, kind: 'warning', message: `unrecognized key ${goQuote(name)}` })
-      continue
-    }
-    if (field.deprecated !== undefined) {
-      const message = `deprecated key ${goQuote(name)} (${field.deprecated})`
-      lines.push({ line, kind: 'warning', message })
-    }
-    checkStructure(child, field, lines)
-  }
+const patternOf = ({ schema }: Setting): RegExp | undefined =>
+  schema !== undefined && 'valid' in schema ? schema.valid : undefined
+
+/** Go's zero values count as unset, and need not match. */
+function patternMismatch(setting: Setting): readonly ReportLine[] {
+  const { line, type, text } = setting
+  if (patternOf(setting)?.test(text) !== false) return []
+  const isZero = type === 'string' ? text === '' : text === 'false' || Number(text) === 0
+  return isZero ? [] : [{ line, kind: 'error', message: `invalid value ${text}` }]
 }
 
-function isCompatible(node: ValidatorNode, schema: Schema): boolean {
-  switch (schema.kind) {
-    case 'string':
-      return ['string', 'int', 'float64', 'bool'].includes(node.kind)
-    case 'float64':
-      return node.kind === 'float64' || node.kind === 'int'
-    case 'struct':
-      return node.kind === 'map'
-    default:
-      return node.kind === schema.kind
-  }
+/** The real validator panics if an option with a pattern has a value that is not a scalar. */
+function patternPanic(setting: Setting): string | undefined {
+  if (patternOf(setting) === undefined) return undefined
+  if (setting.type === 'null') return 'reflect: call of reflect.Value.Interface on zero Value'
+  const goType = GO_COLLECTION_TYPES[setting.type]
+  return goType && `runtime error: comparing uncomparable type ${goType}`
 }
 
-/** Whether values match the pattern of their option. */
-function checkValidity(node: ValidatorNode, schema: Schema, lines: ReportLine[]): void {
-  switch (schema.kind) {
-    case 'list':
-      for (const item of node.children) checkValidity(item, schema.of, lines)
-      return
-    case 'struct':
-      for (const child of node.children) {
-        const field = schema.fields.get(child.name)
-        if (field !== undefined) checkValidity(child, field, lines)
-      }
-      return
-    default:
-      if (schema.valid === undefined) return
-      if (isZero(node) || schema.valid.test(node.text)) return
-      lines.push({ line: node.line, kind: 'error', message: `invalid value ${node.text}` })
-  }
+const GO_COLLECTION_TYPES: Readonly<Partial<Record<ValueType, string>>> = {
+  list: '[]interface {}',
+  map: 'map[interface {}]interface {}',
 }
 
-/** @throws {ValidatorCrash} for lists, maps and null, which Go cannot compare. */
-function isZero(node: ValidatorNode): boolean {
-  switch (node.kind) {
-    case 'list':
-      throw new ValidatorCrash('runtime error: comparing uncomparable type []interface {}')
-    case 'map':
-      throw new ValidatorCrash(
-        'runtime error: comparing uncomparable type map[interface {}]interface {}',
-      )
-    case 'none':
-      throw new ValidatorCrash('reflect: call of reflect.Value.Interface on zero Value')
-    case 'string':
-      return node.text === ''
-    case 'bool':
-      return node.text === 'false'
-    default:
-      return Number(node.text) === 0
-  }
-}
-
-function checkWriteFiles(root: ValidatorNode, lines: ReportLine[]): void {
-  for (const file of childOf(root, 'write_files').children) {
-    const path = childOf(file, 'path')
-    if (path.kind === 'none' || !folderOf(goString(path)).startsWith('/usr')) continue
-    const message = 'file cannot be written to a read-only filesystem'
-    lines.push({ line: path.line, kind: 'error', message })
-  }
-}
-
-/** Go's `path.Dir`: the cleaned path without its last part. */
-function folderOf(path: string): string {
-  return cleanPath(path.slice(0, path.lastIndexOf('/') + 1))
-}
-
-function checkWriteFilesUnderCoreos(root: ValidatorNode, lines: ReportLine[]): void {
-  const node = childOf(childOf(root, 'coreos'), 'write_files')
-  if (node.kind === 'none') return
-  lines.push({ line: node.line, kind: 'info', message: "write_files doesn't belong under coreos" })
+/** Formats a value like Go's `reflect.Value.String`: anything but a string becomes a placeholder. */
+function formatValue(setting: Setting | undefined): string {
+  if (setting === undefined || setting.type === 'null') return '<invalid Value>'
+  const { type, text } = setting
+  return type === 'string' ? text : `<${GO_COLLECTION_TYPES[type] ?? type} Value>`
 }
