@@ -141,24 +141,36 @@ export function beginCounting(
   if (leases.byId.size >= MANY_LEASES) spreadEnds(byTimeLeft(leases))
 }
 
+/** Leases that expire close together. */
+interface Burst {
+  readonly startUs: number
+  readonly leases: Lease[]
+}
+
+/** Limits the expiry rate: beyond its first 750, the leases of a burst get evenly spaced deadlines. */
 function spreadEnds(soonestFirst: readonly Lease[]): void {
-  let windowUs = soonestFirst[0]?.endsUs ?? 0
-  let untilUs = windowUs + SECOND_US
-  let ends = 0
+  const bursts: Burst[] = []
   for (const lease of soonestFirst) {
-    const { endsUs } = lease
-    if (endsUs > untilUs) {
-      windowUs = endsUs
-      untilUs = windowUs + SECOND_US
-      ends = 1
-      continue
-    }
-    ends += 1
-    if (ends <= MOST_ENDS) continue
-    const laterUs = Math.floor((SECOND_US * ends) / MOST_ENDS) - (endsUs - windowUs)
-    untilUs = windowUs + laterUs
-    lease.endsUs = endsUs + laterUs
+    const open = bursts.at(-1)
+    if (open !== undefined && lease.endsUs <= open.startUs + reachUs(open)) open.leases.push(lease)
+    else bursts.push({ startUs: lease.endsUs, leases: [lease] })
   }
+  for (const burst of bursts) {
+    for (const [index, lease] of burst.leases.entries()) {
+      if (index >= MOST_ENDS) lease.endsUs = slotUs(burst, index + 1)
+    }
+  }
+}
+
+/** The deadline of the lease with a 1-based rank in an overfull burst. */
+const slotUs = ({ startUs }: Burst, rank: number): number =>
+  startUs + Math.floor((SECOND_US * rank) / MOST_ENDS)
+
+/** How far a burst extends: one second or, once it is overfull, the delay of its last lease. */
+function reachUs(burst: Burst): number {
+  const { length } = burst.leases
+  const overflowing = length > MOST_ENDS ? burst.leases.at(-1) : undefined
+  return overflowing === undefined ? SECOND_US : slotUs(burst, length) - overflowing.endsUs
 }
 
 /** Another member leads: nobody here knows how long leases last. */

@@ -69,7 +69,8 @@ export interface Broken {
 }
 
 /**
- * Carries out a transaction. The way through all its branches is fixed first, then checked, then gone.
+ * Applies a transaction: flattens the chosen branches into a list of steps, validates all steps, then
+ * executes them.
  *
  * Source: etcd v3.4.23, etcdserver/apply.go, applierV3backend.Txn.
  */
@@ -78,34 +79,56 @@ export function applyTransaction(
   request: TxnRequest,
   hasLease: LeaseCheck,
 ): TxnResponse | Refused | Broken {
-  const way = choose(writing.store, request)
-  const refusal =
-    findPutRefusal(writing.store, way, hasLease) ?? findRangeRefusal(writing.store, way)
-  if (refusal !== undefined) return refusal
-  const responses = follow(writing, way)
-  if ('kind' in responses) return responses
-  return { header: { revision: presentOf(writing) }, succeeded: way.succeeded, responses }
+  const { store } = writing
+  const steps: Step[] = []
+  const { succeeded, responses } = plan(store, request, steps)
+  // Any error of a put takes precedence over any error of a range, wherever they are.
+  const errors = [
+    ...steps.map(({ op }) => op.requestPut && putError(store, op.requestPut, hasLease)),
+    ...steps.map(({ op }) => revisionError(store, op.requestRange?.revision ?? 0)),
+  ]
+  const error = errors.find((found) => found !== undefined)
+  if (error !== undefined) return error
+  for (const step of steps) {
+    const response = execute(writing, step)
+    if (response === 'key-not-found') return { kind: 'broken', why: response }
+    if (response !== undefined) step.into.push(response)
+  }
+  return { header: { revision: presentOf(writing) }, succeeded, responses }
 }
 
-/** The operations that are carried out; of nested transactions their own way. */
-interface Way {
+/** The response of a transaction. Its `responses` fill up as its steps execute. */
+interface PendingResponse {
   readonly succeeded: boolean
-  readonly steps: readonly { readonly does: RequestOp; readonly nested: Way | undefined }[]
+  readonly responses: ResponseOp[]
+}
+
+/** One operation of the chosen branches, at any depth. */
+interface Step {
+  readonly op: RequestOp
+  /** The responses of the transaction that contains the operation. */
+  readonly into: ResponseOp[]
+  /** Set if the operation is a transaction; the steps that follow fill it. */
+  nested?: PendingResponse
 }
 
 /** Whether all comparisons of a transaction hold now. */
 export const comparesWell = (store: Mvcc, { compare }: TxnRequest): boolean =>
   compare.every((wanted) => holds(store, wanted))
 
-/** All comparisons see the state before the transaction. Source: compareToPath. */
-function choose(store: Mvcc, request: TxnRequest): Way {
-  const { success, failure } = request
+/**
+ * Appends the operations of the chosen branches to `steps`, in execution order. Nothing is written
+ * yet, so nested comparisons also see the state before the outermost transaction.
+ */
+function plan(store: Mvcc, request: TxnRequest, steps: Step[]): PendingResponse {
   const succeeded = comparesWell(store, request)
-  const steps = (succeeded ? success : failure).map((does) => ({
-    does,
-    nested: does.requestTxn === undefined ? undefined : choose(store, does.requestTxn),
-  }))
-  return { succeeded, steps }
+  const responses: ResponseOp[] = []
+  for (const op of succeeded ? request.success : request.failure) {
+    const step: Step = { op, into: responses }
+    steps.push(step)
+    if (op.requestTxn !== undefined) step.nested = plan(store, op.requestTxn, steps)
+  }
+  return { succeeded, responses }
 }
 
 /**
@@ -153,55 +176,30 @@ function orderOf(wanted: Compare, found: KeyValue | undefined): number {
   }
 }
 
-/** Source: etcd v3.4.23, etcdserver/apply.go, checkRequestPut. */
-function findPutRefusal(store: Mvcc, way: Way, hasLease: LeaseCheck): Refused | undefined {
-  for (const { does, nested } of way.steps) {
-    const within = nested === undefined ? undefined : findPutRefusal(store, nested, hasLease)
-    if (within !== undefined) return within
-    const put = does.requestPut
-    if (put === undefined) continue
-    const isKept = put.ignoreValue || put.ignoreLease
-    if (isKept && keyAt(store, put.key, store.revision) === undefined) {
-      return { refused: 'key-not-found' }
-    }
-    if (put.lease !== NONE && !hasLease(put.lease)) return { refused: 'lease-not-found' }
+function putError(store: Mvcc, put: PutRequest, hasLease: LeaseCheck): Refused | undefined {
+  const needsKey = put.ignoreValue || put.ignoreLease
+  if (needsKey && keyAt(store, put.key, store.revision) === undefined) {
+    return { refused: 'key-not-found' }
   }
-  return undefined
+  return put.lease === NONE || hasLease(put.lease) ? undefined : { refused: 'lease-not-found' }
 }
 
-/** Source: etcd v3.4.23, etcdserver/apply.go, checkRequestRange. */
-function findRangeRefusal(store: Mvcc, way: Way): Refused | undefined {
-  for (const { does, nested } of way.steps) {
-    const within = nested === undefined ? undefined : findRangeRefusal(store, nested)
-    if (within !== undefined) return within
-    const revision = does.requestRange?.revision ?? 0
-    if (revision === 0) continue
-    if (revision > store.revision) return { refused: 'future-revision' }
-    if (revision < store.compacted) return { refused: 'compacted' }
-  }
-  return undefined
+function revisionError(store: Mvcc, revision: number): Refused | undefined {
+  if (revision > store.revision) return { refused: 'future-revision' }
+  return revision !== 0 && revision < store.compacted ? { refused: 'compacted' } : undefined
 }
 
-/** Source: etcd v3.4.23, etcdserver/apply.go, applyTxn. */
-function follow(writing: Writing, way: Way): readonly ResponseOp[] | Broken {
-  const responses: ResponseOp[] = []
-  for (const { does, nested } of way.steps) {
-    if (nested !== undefined) {
-      const within = follow(writing, nested)
-      if ('kind' in within) return within
-      const { succeeded } = nested
-      responses.push({ responseTxn: { header: {}, succeeded, responses: within } })
-    } else if (does.requestPut !== undefined) {
-      const responsePut = putWithin(writing, does.requestPut)
-      if (isRefused(responsePut)) return { kind: 'broken', why: 'key-not-found' }
-      responses.push({ responsePut })
-    } else if (does.requestDeleteRange !== undefined) {
-      responses.push({ responseDeleteRange: applyDeleteRange(writing, does.requestDeleteRange) })
-    } else if (does.requestRange !== undefined) {
-      const { store } = writing
-      const responseRange = readRange(store, does.requestRange, presentOf(writing))
-      if (!isRefused(responseRange)) responses.push({ responseRange })
-    }
+/** Returns undefined for an operation that has no response. */
+function execute(writing: Writing, { op, nested }: Step): ResponseOp | Broken['why'] | undefined {
+  if (nested !== undefined) return { responseTxn: { header: {}, ...nested } }
+  if (op.requestPut !== undefined) {
+    const responsePut = putWithin(writing, op.requestPut)
+    return isRefused(responsePut) ? 'key-not-found' : { responsePut }
   }
-  return responses
+  if (op.requestDeleteRange !== undefined) {
+    return { responseDeleteRange: applyDeleteRange(writing, op.requestDeleteRange) }
+  }
+  if (op.requestRange === undefined) return undefined
+  const responseRange = readRange(writing.store, op.requestRange, presentOf(writing))
+  return isRefused(responseRange) ? undefined : { responseRange }
 }

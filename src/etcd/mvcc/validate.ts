@@ -18,81 +18,88 @@ export function malformedRange({ key }: Pick<DeleteRangeRequest, 'key'>): KeyRef
 }
 
 /**
- * The same of a transaction: numbers of operations and keys first, then keys that it would change twice.
+ * Returns the first error of a transaction in request order. Duplicate keys are reported only if
+ * there is no other error.
  *
- * Source: etcd v3.4.23, v3rpc/key.go, checkTxnRequest and checkIntervals.
+ * Source: etcd v3.4.23, v3rpc/key.go.
  */
-export function malformedTransaction(
-  request: TxnRequest,
-  mostOperations: number,
-): KeyRefusal | undefined {
-  const refusal = malformedOperations(request, mostOperations)
-  if (refusal !== undefined) return refusal
-  const isDoubled = touchedBy(request.success) === null || touchedBy(request.failure) === null
-  return isDoubled ? 'duplicate-key' : undefined
-}
-
-/** Nested transactions have what the longest list of their parent leaves. */
-function malformedOperations(request: TxnRequest, most: number): KeyRefusal | undefined {
-  const { compare, success, failure } = request
-  const count = Math.max(compare.length, success.length, failure.length)
-  if (count > most) return 'too-many-operations'
-  if (compare.some(({ key }) => key === '')) return 'key-not-provided'
-  for (const does of [...success, ...failure]) {
-    const refusal = malformedOperation(does, most - count)
-    if (refusal !== undefined) return refusal
+export function malformedTransaction(request: TxnRequest, maxOps: number): KeyRefusal | undefined {
+  const operations: Operation[] = []
+  for (const operation of flatten({ op: { requestTxn: request }, route: [], maxOps })) {
+    const error = operationError(operation)
+    if (error !== undefined) return error
+    operations.push(operation)
   }
-  return undefined
+  return hasDuplicateKey(operations) ? 'duplicate-key' : undefined
 }
 
-function malformedOperation(does: RequestOp, most: number): KeyRefusal | undefined {
-  const { requestRange, requestPut, requestDeleteRange, requestTxn } = does
-  if (requestRange !== undefined) return malformedRange(requestRange)
-  if (requestPut !== undefined) return malformedPut(requestPut)
-  if (requestDeleteRange !== undefined) return malformedRange(requestDeleteRange)
-  return requestTxn === undefined ? 'key-not-found' : malformedOperations(requestTxn, most)
+/** An operation at any depth, in either branch. */
+interface Operation {
+  readonly op: RequestOp
+  /** Two numbers per enclosing transaction: the branch (0 success, 1 failure), and the index in it. */
+  readonly route: readonly number[]
+  /** `--max-txn-ops`, less the sizes of the enclosing transactions. */
+  readonly maxOps: number
 }
 
-/** What a list of operations puts and deletes. */
-interface Touched {
-  readonly puts: Set<string>
-  readonly deletes: DeleteRangeRequest[]
-}
+const sizeOf = ({ compare, success, failure }: TxnRequest): number =>
+  Math.max(compare.length, success.length, failure.length)
 
-/**
- * What operations touch, nested ones included; null when a key would be put twice, or put and deleted.
- *
- * Departure from what one would expect, as upstream has it: an end of one zero byte is compared as it is, so that
- * an open range meets nothing; and of two nested transactions only the later one is held against the earlier.
- */
-function touchedBy(operations: readonly RequestOp[]): Touched | null {
-  const puts = new Set<string>()
-  const deletes: DeleteRangeRequest[] = []
-  for (const { requestDeleteRange } of operations) {
-    if (requestDeleteRange !== undefined) deletes.push(requestDeleteRange)
+/** Yields an operation and all that it contains. Lazy, so that `maxOps` also bounds the depth. */
+function* flatten(operation: Operation): Generator<Operation> {
+  yield operation
+  const txn = operation.op.requestTxn
+  if (txn === undefined) return
+  const maxOps = operation.maxOps - sizeOf(txn)
+  for (const [branch, ops] of [txn.success, txn.failure].entries()) {
+    for (const [index, op] of ops.entries()) {
+      yield* flatten({ op, route: [...operation.route, branch, index], maxOps })
+    }
   }
-  for (const { requestTxn } of operations) {
-    if (requestTxn === undefined) continue
-    const then = touchedBy(requestTxn.success)
-    const otherwise = touchedBy(requestTxn.failure)
-    if (then === null || otherwise === null) return null
-    // Only one of the two branches is carried out: they may put the same key.
-    const both = new Set([...then.puts, ...otherwise.puts])
-    for (const key of both) if (puts.has(key) || isDeleted(deletes, key)) return null
-    for (const key of both) puts.add(key)
-    deletes.push(...then.deletes, ...otherwise.deletes)
-  }
-  for (const { requestPut } of operations) {
-    if (requestPut === undefined) continue
-    const { key } = requestPut
-    if (puts.has(key) || isDeleted(deletes, key)) return null
-    puts.add(key)
-  }
-  return { puts, deletes }
 }
 
-function isDeleted(deletes: readonly DeleteRangeRequest[], put: string): boolean {
-  return deletes.some(({ key, rangeEnd }) =>
-    rangeEnd === '' ? key === put : key <= put && put < rangeEnd,
-  )
+function operationError({ op, maxOps }: Operation): KeyRefusal | undefined {
+  if (op.requestPut !== undefined) return malformedPut(op.requestPut)
+  const keyed = op.requestRange ?? op.requestDeleteRange
+  if (keyed !== undefined) return malformedRange(keyed)
+  if (op.requestTxn === undefined) return 'key-not-found'
+  if (sizeOf(op.requestTxn) > maxOps) return 'too-many-operations'
+  return op.requestTxn.compare.some(({ key }) => key === '') ? 'key-not-provided' : undefined
+}
+
+/** Returns true if one execution could put a key twice, or both put and delete it. */
+function hasDuplicateKey(operations: readonly Operation[]): boolean {
+  const deletes = operations.filter(({ op }) => op.requestDeleteRange !== undefined)
+  // If any two puts of a key can both execute, so can two consecutive ones.
+  const previousPuts = new Map<string, Operation>()
+  for (const put of operations) {
+    const key = put.op.requestPut?.key
+    if (key === undefined) continue
+    const previous = previousPuts.get(key)
+    if (previous !== undefined && canBothExecute(previous, put)) return true
+    previousPuts.set(key, put)
+    const conflicts = (del: Operation): boolean =>
+      deletesKey(del, key) && canBothExecute(put, del) && !isOverlooked(put, del)
+    if (deletes.some(conflicts)) return true
+  }
+  return false
+}
+
+const forkOf = (a: Operation, b: Operation): number =>
+  a.route.findIndex((choice, position) => choice !== b.route[position])
+
+/** Routes that fork at an even position lie in opposite branches of one transaction. */
+const canBothExecute = (a: Operation, b: Operation): boolean => forkOf(a, b) % 2 === 1
+
+/** etcd misses the conflict of a put in one nested transaction with a delete in a later one. */
+function isOverlooked(put: Operation, del: Operation): boolean {
+  const fork = forkOf(put, del)
+  const areBothNested = Math.min(put.route.length, del.route.length) > fork + 1
+  return areBothNested && (put.route[fork] ?? 0) < (del.route[fork] ?? 0)
+}
+
+/** As in etcd, the range end `\0` is compared literally here, so an open range matches no key. */
+function deletesKey({ op: { requestDeleteRange: range } }: Operation, key: string): boolean {
+  if (range === undefined) return false
+  return range.rangeEnd === '' ? range.key === key : range.key <= key && key < range.rangeEnd
 }
