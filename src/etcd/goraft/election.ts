@@ -2,7 +2,7 @@ import type { Ticket } from './effect.ts'
 import { lead } from './leader.ts'
 import { REMOVED_TERM, type VoteReply, type VoteRequest } from './message.ts'
 import { emit, type GoRaft } from './raft.ts'
-import { adoptTerm, armElection, changeState, observeLeader, quorumOf } from './role.ts'
+import { adoptTerm, armElection, becomeCandidate, becomeLeader, quorumOf } from './role.ts'
 
 /**
  * The election timer ran out: a follower with a log becomes candidate, one without waits on; a
@@ -16,10 +16,7 @@ export function handleElectionDue(raft: GoRaft, nowUs: number): void {
       armElection(raft, nowUs)
       return
     }
-    const formerLeader = raft.leader
-    changeState(raft, 'candidate')
-    raft.leader = ''
-    observeLeader(raft, formerLeader)
+    becomeCandidate(raft)
   }
   if (raft.state === 'candidate') campaign(raft, nowUs)
 }
@@ -42,7 +39,7 @@ function campaign(raft: GoRaft, nowUs: number): void {
 
 function leadIfElected(raft: GoRaft, nowUs: number): boolean {
   if (!raft.settings.rules.wins(raft.voteCount, quorumOf(raft))) return false
-  changeState(raft, 'leader')
+  becomeLeader(raft)
   lead(raft, nowUs)
   return true
 }

@@ -3,7 +3,7 @@ import { appendEntry, termAt, truncateAfter } from './log.ts'
 import type { AppendReply, AppendRequest } from './message.ts'
 import { pickTickets } from './pending-proposals.ts'
 import { emit, type GoRaft } from './raft.ts'
-import { adoptTerm, armElection, changeState, panic } from './role.ts'
+import { adoptTerm, armElection, becomeFollower, panic } from './role.ts'
 
 /** Pause between two warnings about late heartbeats. */
 const NEAR_WARNING_PAUSE_US = 5_000_000
@@ -43,7 +43,7 @@ function acceptLeader(raft: GoRaft, message: AppendRequest): boolean {
     panic(raft, `leader.elected.at.same.term.${raft.term}`)
     return false
   }
-  if (raft.state === 'candidate') changeState(raft, 'follower')
+  if (raft.state === 'candidate') becomeFollower(raft)
   raft.leader = message.leaderName
   return true
 }

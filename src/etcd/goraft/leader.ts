@@ -5,7 +5,7 @@ import type { Command, LogEntry } from './message.ts'
 import { putTicket } from './pending-proposals.ts'
 import { startHeartbeat } from './progress.ts'
 import { emit, type GoRaft } from './raft.ts'
-import { changeState } from './role.ts'
+import { becomeLeader } from './role.ts'
 
 /** What every elected leader commits first, so that older entries can be committed. */
 export const NOP_COMMAND: Command = {
@@ -37,7 +37,7 @@ export function leadAlone(raft: GoRaft, command: Command, ticket: Ticket, nowUs:
     propose(raft, command, ticket)
     return
   }
-  changeState(raft, 'leader')
+  becomeLeader(raft)
   propose(raft, command, ticket)
   lead(raft, nowUs)
 }

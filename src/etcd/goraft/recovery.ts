@@ -4,7 +4,7 @@ import { addPeer } from './membership.ts'
 import type { SnapshotRecoveryRequest, SnapshotRequest } from './message.ts'
 import { pickTickets } from './pending-proposals.ts'
 import { emit, type GoRaft } from './raft.ts'
-import { changeState } from './role.ts'
+import { changeState, disarmElection } from './role.ts'
 
 /**
  * Answers whether this member wants a snapshot: not if its log holds what the snapshot ends with.
@@ -25,7 +25,7 @@ export function handleSnapshotRequest(
   // What is compacted away counts as not there, the last of it included.
   const isHeld = lastIndex > raft.log.startIndex && termAt(raft.log, lastIndex) === lastTerm
   if (!isHeld) {
-    emit(raft, { kind: 'disarm-election' })
+    disarmElection(raft)
     changeState(raft, 'snapshotting')
   }
   emit(raft, { kind: 'reply-snapshot', ticket, message: { success: !isHeld } })

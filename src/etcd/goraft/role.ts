@@ -15,44 +15,44 @@ export function armElection(raft: GoRaft, nowUs: number): void {
   emit(raft, ARM)
 }
 
-/**
- * Changes the state. A new leader names itself and forgets who was synced.
- *
- * Source: etcd v0.4.9, goraft, server.go, setState.
- */
+export function disarmElection(raft: GoRaft): void {
+  emit(raft, DISARM)
+}
+
 export function changeState(raft: GoRaft, to: RaftState): void {
-  const from = raft.state
-  const formerLeader = raft.leader
+  emit(raft, { kind: 'state-changed', from: raft.state, to })
   raft.state = to
-  emit(raft, { kind: 'state-changed', from, to })
-  if (to === 'leader') {
-    emit(raft, DISARM)
-    raft.leader = raft.settings.name
-    raft.synced = new Set()
-  }
-  observeLeader(raft, formerLeader)
 }
 
-/** Reports the present leader if it is not the former one. */
-export function observeLeader(raft: GoRaft, from: string): void {
-  if (raft.leader !== from) emit(raft, { kind: 'leader-changed', from, to: raft.leader })
+export function changeLeader(raft: GoRaft, to: string): void {
+  if (to !== raft.leader) emit(raft, { kind: 'leader-changed', from: raft.leader, to })
+  raft.leader = to
 }
 
-/**
- * Adopts a higher term from a message: whoever this member was, it is a follower now and has not
- * voted. Announces the term; a leader stops its heartbeats first. The caller arms the timer.
- *
- * Source: etcd v0.4.9, goraft, server.go, updateCurrentTerm.
- */
-export function adoptTerm(raft: GoRaft, term: number, leader: string): void {
-  const formerLeader = raft.leader
+export function becomeFollower(raft: GoRaft): void {
   if (raft.state === 'leader') stopHeartbeats(raft)
   if (raft.state !== 'follower') changeState(raft, 'follower')
+}
+
+export function becomeCandidate(raft: GoRaft): void {
+  changeState(raft, 'candidate')
+  changeLeader(raft, '')
+}
+
+export function becomeLeader(raft: GoRaft): void {
+  changeState(raft, 'leader')
+  disarmElection(raft)
+  changeLeader(raft, raft.settings.name)
+  raft.synced.clear()
+}
+
+/** Becomes a follower in a higher term. The caller arms the election timer. */
+export function adoptTerm(raft: GoRaft, term: number, leader: string): void {
+  becomeFollower(raft)
   raft.term = term
-  raft.leader = leader
   raft.votedFor = ''
   emit(raft, { kind: 'term-started', term })
-  observeLeader(raft, formerLeader)
+  changeLeader(raft, leader)
 }
 
 /** Ends all heartbeats; outcomes that are still outstanding will be ignored. */
@@ -68,7 +68,7 @@ function stopHeartbeats(raft: GoRaft): void {
 /** Ends the member for good. Source: etcd v0.4.9, goraft, server.go, Stop. */
 export function stop(raft: GoRaft): void {
   if (raft.state === 'leader') stopHeartbeats(raft)
-  if (raft.state !== 'stopped') emit(raft, DISARM)
+  if (raft.state !== 'stopped') disarmElection(raft)
   changeState(raft, 'stopped')
 }
 
