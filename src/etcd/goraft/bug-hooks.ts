@@ -10,7 +10,7 @@ export interface Ballot {
 }
 
 /** Where an append wants to continue, against the log it meets. */
-export interface AppendPlace {
+export interface AppendPosition {
   readonly prevLogIndex: number
   readonly prevLogTerm: number
   readonly commitIndex: number
@@ -22,9 +22,9 @@ export interface AppendPlace {
 }
 
 /** What a leader knows when it asks how far it may commit. */
-export interface CommitCount {
+export interface CommitState {
   /** Last index of the leader's own log, then what it believes of every peer, in any order. */
-  readonly heldIndexes: readonly number[]
+  readonly matchIndexes: readonly number[]
   /** How many members (self included) acknowledged an entry of the current term. */
   readonly syncedCount: number
   readonly quorum: number
@@ -47,19 +47,19 @@ export interface GoRaftRules {
   /** May a follower whose election timer ran out campaign? */
   mayCampaign(lastIndex: number): boolean
   /** May a candidate be heard at all? If not, it is told that it was removed. */
-  mayBeHeard(isMember: boolean): boolean
+  acceptsCandidate(isMember: boolean): boolean
   /** May this vote be granted? */
   mayGrantVote(ballot: Ballot): boolean
   /** Do these votes (own included) make a leader now? */
-  wins(voteCount: number, quorum: number): boolean
+  winsElection(voteCount: number, quorum: number): boolean
   /** May this append cut and continue the log? */
-  fits(place: AppendPlace): boolean
+  logMatches(position: AppendPosition): boolean
   /** Does an acknowledged append make its peer count as synced? Terms of last entry and leader. */
-  syncs(lastEntryTerm: number, currentTerm: number): boolean
+  countsAsSynced(lastEntryTerm: number, currentTerm: number): boolean
   /** Up to which index may the leader commit? 0: nothing. */
-  committable(count: CommitCount): number
+  committableIndex(count: CommitState): number
   /** Which index does the leader try next after a rejection? */
-  stepBack(rejection: Rejection): number
+  prevIndexAfterRejection(rejection: Rejection): number
 }
 
 /**
@@ -70,13 +70,13 @@ export interface GoRaftRules {
 export const REAL_GORAFT_RULES: GoRaftRules = {
   quorum: (memberCount) => Math.floor(memberCount / 2) + 1,
   mayCampaign: (lastIndex) => lastIndex > 0,
-  mayBeHeard: (isMember) => isMember,
+  acceptsCandidate: (isMember) => isMember,
   mayGrantVote,
-  wins: (voteCount, quorum) => voteCount === quorum,
-  fits,
-  syncs: (lastEntryTerm, currentTerm) => lastEntryTerm === currentTerm,
-  committable,
-  stepBack,
+  winsElection: (voteCount, quorum) => voteCount === quorum,
+  logMatches,
+  countsAsSynced: (lastEntryTerm, currentTerm) => lastEntryTerm === currentTerm,
+  committableIndex,
+  prevIndexAfterRejection,
 }
 
 /**
@@ -96,10 +96,10 @@ function mayGrantVote(ballot: Ballot): boolean {
  *
  * Source: goraft, log.go, truncate.
  */
-function fits(place: AppendPlace): boolean {
-  if (place.prevLogIndex < place.commitIndex) return false
-  if (place.prevLogIndex > place.lastIndex) return false
-  return place.prevLogIndex === place.startIndex || place.prevLogTerm === place.ownTerm
+function logMatches(position: AppendPosition): boolean {
+  if (position.prevLogIndex < position.commitIndex) return false
+  if (position.prevLogIndex > position.lastIndex) return false
+  return position.prevLogIndex === position.startIndex || position.prevLogTerm === position.ownTerm
 }
 
 /**
@@ -107,14 +107,14 @@ function fits(place: AppendPlace): boolean {
  *
  * Source: goraft, server.go, processAppendEntriesResponse.
  */
-function committable(count: CommitCount): number {
+function committableIndex(count: CommitState): number {
   if (count.syncedCount < count.quorum) return 0
-  const largestFirst = [...count.heldIndexes].sort((a, b) => b - a)
+  const largestFirst = [...count.matchIndexes].sort((a, b) => b - a)
   return largestFirst[count.quorum - 1] ?? 0
 }
 
 /** Source: goraft, peer.go, sendAppendEntriesRequest. */
-function stepBack(rejection: Rejection): number {
+function prevIndexAfterRejection(rejection: Rejection): number {
   const { prevLogIndex, requestTerm, replyTerm, replyIndex, replyCommitIndex } = rejection
   if (replyTerm > requestTerm) return prevLogIndex
   if (replyTerm === requestTerm && replyCommitIndex >= prevLogIndex) return replyCommitIndex

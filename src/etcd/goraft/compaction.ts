@@ -2,10 +2,10 @@ import { compactLog, termAt } from './log.ts'
 import type { GoRaft } from './raft.ts'
 
 /** Entries that stay in the log behind a snapshot. */
-const KEPT_ENTRIES = 200
+const RETAINED_ENTRIES = 200
 
 /** Where a snapshot stands, and what the log looks like after it. */
-export interface SnapshotMark {
+export interface SnapshotMetadata {
   /** Last entry that the snapshot contains. */
   readonly index: number
   readonly term: number
@@ -22,7 +22,7 @@ export interface SnapshotMark {
  *
  * Source: etcd v0.4.9, etcd/etcd.go, monitorSnapshot.
  */
-export function snapshotDue(raft: GoRaft, threshold: number): boolean {
+export function isSnapshotDue(raft: GoRaft, threshold: number): boolean {
   return raft.commitIndex - raft.snapshotIndex > threshold
 }
 
@@ -32,13 +32,13 @@ export function snapshotDue(raft: GoRaft, threshold: number): boolean {
  *
  * Source: etcd v0.4.9, goraft, server.go, TakeSnapshot.
  */
-export function takeSnapshot(raft: GoRaft): SnapshotMark | undefined {
+export function takeSnapshot(raft: GoRaft): SnapshotMetadata | undefined {
   const { log } = raft
   const index = Math.min(raft.commitIndex, log.lastIndex)
   if (index === log.startIndex) return undefined
   const term = termAt(log, index)
   const eventCount = index - raft.snapshotIndex
   raft.snapshotIndex = index
-  if (index - log.startIndex > KEPT_ENTRIES) compactLog(log, index - KEPT_ENTRIES)
+  if (index - log.startIndex > RETAINED_ENTRIES) compactLog(log, index - RETAINED_ENTRIES)
   return { index, term, eventCount, startIndex: log.startIndex, startTerm: log.startTerm }
 }

@@ -10,7 +10,7 @@ import type {
 } from './message.ts'
 
 /** Number under which the owner keeps a request or a client that waits. Chosen by the owner. */
-export type Ticket = number
+export type RequestId = number
 
 /** Number of one append sent by this member; never reused within a process. Counted from 1. */
 export type Attempt = number
@@ -55,17 +55,17 @@ export type Action =
   | { readonly kind: 'send-snapshot'; readonly peer: string; readonly attempt: Attempt }
   | {
       readonly kind: 'reply-snapshot'
-      readonly ticket: Ticket
+      readonly requestId: RequestId
       readonly message: SnapshotReply | SnapshotRecoveryReply
     }
   /** Replace state, snapshot and log file: this member's log has been replaced already. */
   | { readonly kind: 'recover'; readonly message: SnapshotRecoveryRequest }
   /** `POST /vote`; hand the outcome in with the term of this message. */
   | { readonly kind: 'send-vote'; readonly peer: string; readonly message: VoteRequest }
-  | { readonly kind: 'reply-append'; readonly ticket: Ticket; readonly message: AppendReply }
-  | { readonly kind: 'reply-vote'; readonly ticket: Ticket; readonly message: VoteReply }
+  | { readonly kind: 'reply-append'; readonly requestId: RequestId; readonly message: AppendReply }
+  | { readonly kind: 'reply-vote'; readonly requestId: RequestId; readonly message: VoteReply }
   /** The member does not run: status 500. */
-  | { readonly kind: 'reply-stopped'; readonly ticket: Ticket }
+  | { readonly kind: 'reply-stopped'; readonly requestId: RequestId }
   /** (Re-)arm the election timer with a fresh uniform draw from [T, 2T). */
   | { readonly kind: 'arm-election' }
   | { readonly kind: 'disarm-election' }
@@ -73,11 +73,11 @@ export type Action =
   | { readonly kind: 'start-heartbeat'; readonly peer: string }
   | { readonly kind: 'stop-heartbeat'; readonly peer: string }
   /** The entry was cut from the log: its client gets the 500 text. */
-  | { readonly kind: 'proposal-lost'; readonly ticket: Ticket }
+  | { readonly kind: 'proposal-lost'; readonly requestId: RequestId }
   /** This member does not lead: its client gets error 300. */
-  | { readonly kind: 'proposal-refused'; readonly ticket: Ticket }
+  | { readonly kind: 'proposal-rejected'; readonly requestId: RequestId }
   /** The process prints `panic: ` and the claim, and dies with exit code 2. No input is handled. */
-  | { readonly kind: 'panic'; readonly claim: string }
+  | { readonly kind: 'panic'; readonly message: string }
 
 /** What happened: the owner prints and reports it. */
 export type Observation =
@@ -111,4 +111,4 @@ export type Observation =
   /** `warning: heartbeat near election timeout: 163ms`; at most once in 5 s. Microseconds. */
   | { readonly kind: 'heartbeat-near-timeout'; readonly gapUs: number }
   /** `removed during cluster re-configuration`: the owner stops this member soon after. */
-  | { readonly kind: 'removed-by-vote-answer'; readonly peer: string }
+  | { readonly kind: 'removed-by-vote-reply'; readonly peer: string }

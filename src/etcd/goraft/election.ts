@@ -1,5 +1,5 @@
-import type { Ticket } from './effect.ts'
-import { lead } from './leader.ts'
+import type { RequestId } from './effect.ts'
+import { startLeading } from './leader.ts'
 import { REMOVED_TERM, type VoteReply, type VoteRequest } from './message.ts'
 import { emit, type GoRaft } from './raft.ts'
 import { adoptTerm, armElection, becomeCandidate, becomeLeader, quorumOf } from './role.ts'
@@ -38,9 +38,9 @@ function campaign(raft: GoRaft, nowUs: number): void {
 }
 
 function leadIfElected(raft: GoRaft, nowUs: number): boolean {
-  if (!raft.settings.rules.wins(raft.voteCount, quorumOf(raft))) return false
+  if (!raft.settings.rules.winsElection(raft.voteCount, quorumOf(raft))) return false
   becomeLeader(raft)
-  lead(raft, nowUs)
+  startLeading(raft, nowUs)
   return true
 }
 
@@ -52,7 +52,7 @@ function leadIfElected(raft: GoRaft, nowUs: number): boolean {
  */
 export function handleVoteRequest(
   raft: GoRaft,
-  ticket: Ticket,
+  requestId: RequestId,
   message: VoteRequest,
   nowUs: number,
 ): void {
@@ -60,13 +60,13 @@ export function handleVoteRequest(
   const reply = vote(raft, message)
   const enteredFollower = before !== 'follower' && raft.state === 'follower'
   if (raft.state === 'follower' && (enteredFollower || reply.voteGranted)) armElection(raft, nowUs)
-  emit(raft, { kind: 'reply-vote', ticket, message: reply })
+  emit(raft, { kind: 'reply-vote', requestId, message: reply })
 }
 
 function vote(raft: GoRaft, message: VoteRequest): VoteReply {
   const { rules } = raft.settings
   const candidate = message.candidateName
-  if (!rules.mayBeHeard(raft.peers.has(candidate))) return deny(REMOVED_TERM)
+  if (!rules.acceptsCandidate(raft.peers.has(candidate))) return deny(REMOVED_TERM)
   if (message.term < raft.term) return deny(raft.term)
   if (message.term > raft.term) adoptTerm(raft, message.term, '')
   const granted = rules.mayGrantVote({
@@ -104,7 +104,7 @@ export function handleVoteReply(
     leadIfElected(raft, nowUs)
     return
   }
-  if (reply.term === REMOVED_TERM) emit(raft, { kind: 'removed-by-vote-answer', peer: from.peer })
+  if (reply.term === REMOVED_TERM) emit(raft, { kind: 'removed-by-vote-reply', peer: from.peer })
   if (reply.term <= raft.term) return
   adoptTerm(raft, reply.term, '')
   armElection(raft, nowUs)

@@ -1,12 +1,12 @@
-import type { Ticket } from './effect.ts'
+import type { RequestId } from './effect.ts'
 import { appendEntry, termAt, truncateAfter } from './log.ts'
 import type { AppendReply, AppendRequest } from './message.ts'
-import { pickTickets } from './pending-proposals.ts'
+import { removeProposals } from './pending-proposals.ts'
 import { emit, type GoRaft } from './raft.ts'
 import { adoptTerm, armElection, becomeFollower, panic } from './role.ts'
 
 /** Pause between two warnings about late heartbeats. */
-const NEAR_WARNING_PAUSE_US = 5_000_000
+const LATE_WARNING_INTERVAL_US = 5_000_000
 
 /**
  * Answers an append. One whose term is not stale restarts the timer, also when it is rejected.
@@ -15,19 +15,19 @@ const NEAR_WARNING_PAUSE_US = 5_000_000
  */
 export function handleAppendRequest(
   raft: GoRaft,
-  ticket: Ticket,
+  requestId: RequestId,
   message: AppendRequest,
   nowUs: number,
 ): void {
   if (raft.state === 'follower') warnIfLate(raft, nowUs)
   if (message.term < raft.term) {
-    answer(raft, ticket, false)
+    sendReply(raft, requestId, false)
     return
   }
   if (!acceptLeader(raft, message)) return
   // A member that waits for a snapshot has no election timer.
   if (raft.state === 'follower') armElection(raft, nowUs)
-  answer(raft, ticket, continueLog(raft, message))
+  sendReply(raft, requestId, appendToLog(raft, message))
 }
 
 /**
@@ -49,12 +49,12 @@ function acceptLeader(raft: GoRaft, message: AppendRequest): boolean {
 }
 
 /** Cuts everything behind the given place, even what is then sent again, and continues there. */
-function continueLog(raft: GoRaft, message: AppendRequest): boolean {
+function appendToLog(raft: GoRaft, message: AppendRequest): boolean {
   const { log } = raft
   const { prevLogIndex, entries } = message
   // No rule can cut where there is no log.
   if (prevLogIndex < log.startIndex || prevLogIndex > log.lastIndex) return false
-  const fits = raft.settings.rules.fits({
+  const logMatches = raft.settings.rules.logMatches({
     prevLogIndex,
     prevLogTerm: message.prevLogTerm,
     commitIndex: raft.commitTarget,
@@ -62,8 +62,8 @@ function continueLog(raft: GoRaft, message: AppendRequest): boolean {
     lastIndex: log.lastIndex,
     ownTerm: termAt(log, prevLogIndex),
   })
-  if (!fits) return false
-  if (prevLogIndex < log.lastIndex) cut(raft, prevLogIndex)
+  if (!logMatches) return false
+  if (prevLogIndex < log.lastIndex) truncate(raft, prevLogIndex)
   if (entries.length > 0) {
     for (const entry of entries) appendEntry(log, entry)
     emit(raft, { kind: 'appended', entries })
@@ -72,16 +72,16 @@ function continueLog(raft: GoRaft, message: AppendRequest): boolean {
   return true
 }
 
-function cut(raft: GoRaft, lastKept: number): void {
+function truncate(raft: GoRaft, lastKept: number): void {
   const formerLast = raft.log.lastIndex
   truncateAfter(raft.log, lastKept)
   emit(raft, { kind: 'truncated', from: lastKept + 1 })
-  for (const ticket of pickTickets(raft.tickets, lastKept + 1, formerLast)) {
-    emit(raft, { kind: 'proposal-lost', ticket })
+  for (const requestId of removeProposals(raft.proposals, lastKept + 1, formerLast)) {
+    emit(raft, { kind: 'proposal-lost', requestId })
   }
 }
 
-function answer(raft: GoRaft, ticket: Ticket, success: boolean): void {
+function sendReply(raft: GoRaft, requestId: RequestId, success: boolean): void {
   const { term, log, commitTarget: commitIndex } = raft
   let message: AppendReply | undefined = raft.lastReply
   if (
@@ -93,13 +93,13 @@ function answer(raft: GoRaft, ticket: Ticket, success: boolean): void {
     message = { term, index: log.lastIndex, commitIndex, success }
     raft.lastReply = message
   }
-  emit(raft, { kind: 'reply-append', ticket, message })
+  emit(raft, { kind: 'reply-append', requestId, message })
 }
 
 /** More than 0.8 T since the timer was armed is worth a warning, once in 5 s. */
 function warnIfLate(raft: GoRaft, nowUs: number): void {
   const gapUs = nowUs - raft.armedUs
-  if (gapUs * 5 <= raft.settings.electionUs * 4 || nowUs < raft.nearWarningUs) return
-  raft.nearWarningUs = nowUs + NEAR_WARNING_PAUSE_US
+  if (gapUs * 5 <= raft.settings.electionUs * 4 || nowUs < raft.nextLateWarningUs) return
+  raft.nextLateWarningUs = nowUs + LATE_WARNING_INTERVAL_US
   emit(raft, { kind: 'heartbeat-near-timeout', gapUs })
 }

@@ -1,4 +1,4 @@
-import type { Attempt, Ticket } from './effect.ts'
+import type { Attempt, RequestId } from './effect.ts'
 import type {
   AppendReply,
   AppendRequest,
@@ -12,9 +12,9 @@ import type {
 } from './message.ts'
 
 /** The end of an append. */
-interface Ticking {
+interface AppendOutcome {
   /** Where `mayTickOn`: the tick came first, and the heartbeat sends once more before it stops. */
-  readonly ticksOn?: boolean
+  readonly tickBeforeStop?: boolean
 }
 
 /** Everything that can happen to a member. Each answer must be handed in at most once. */
@@ -27,23 +27,31 @@ export type RaftInput =
    * The founder's join of itself: with an empty log it leads term 0 at once, without an election.
    * With a log it is refused like any proposal to a follower.
    */
-  | { readonly kind: 'lead-alone'; readonly command: Command; readonly ticket: Ticket }
+  | { readonly kind: 'bootstrap'; readonly command: Command; readonly requestId: RequestId }
   | { readonly kind: 'election-due' }
   /**
    * The peer's ticker ticked. While an answer is outstanding one tick is kept and acted upon as
    * soon as the answer or failure is there; further ticks are dropped.
    */
   | { readonly kind: 'heartbeat-due'; readonly peer: string }
-  | { readonly kind: 'append-request'; readonly ticket: Ticket; readonly message: AppendRequest }
+  | {
+      readonly kind: 'append-request'
+      readonly requestId: RequestId
+      readonly message: AppendRequest
+    }
   | ({
       readonly kind: 'append-reply'
       readonly peer: string
       readonly attempt: Attempt
       readonly reply: AppendReply
-    } & Ticking)
+    } & AppendOutcome)
   /** No answer, or none with status 200. */
-  | ({ readonly kind: 'append-failed'; readonly peer: string; readonly attempt: Attempt } & Ticking)
-  | { readonly kind: 'vote-request'; readonly ticket: Ticket; readonly message: VoteRequest }
+  | ({
+      readonly kind: 'append-failed'
+      readonly peer: string
+      readonly attempt: Attempt
+    } & AppendOutcome)
+  | { readonly kind: 'vote-request'; readonly requestId: RequestId; readonly message: VoteRequest }
   /** `term` is that of the request that is answered. */
   | {
       readonly kind: 'vote-reply'
@@ -55,12 +63,12 @@ export type RaftInput =
   | { readonly kind: 'vote-failed'; readonly peer: string; readonly term: number }
   | {
       readonly kind: 'snapshot-request'
-      readonly ticket: Ticket
+      readonly requestId: RequestId
       readonly message: SnapshotRequest
     }
   | {
       readonly kind: 'snapshot-recovery'
-      readonly ticket: Ticket
+      readonly requestId: RequestId
       readonly message: SnapshotRecoveryRequest
     }
   | {
@@ -72,4 +80,4 @@ export type RaftInput =
   /** No answer; prints nothing. */
   | { readonly kind: 'snapshot-failed'; readonly peer: string; readonly attempt: Attempt }
   /** `ticket` 0: nobody waits for the outcome. */
-  | { readonly kind: 'propose'; readonly command: Command; readonly ticket: Ticket }
+  | { readonly kind: 'propose'; readonly command: Command; readonly requestId: RequestId }

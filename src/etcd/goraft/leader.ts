@@ -1,8 +1,8 @@
 import { fold32, hashText } from '../../base/hash.ts'
-import type { Ticket } from './effect.ts'
+import type { RequestId } from './effect.ts'
 import { appendEntry } from './log.ts'
 import type { Command, LogEntry } from './message.ts'
-import { putTicket } from './pending-proposals.ts'
+import { addProposal } from './pending-proposals.ts'
 import { startHeartbeat } from './progress.ts'
 import { emit, type GoRaft } from './raft.ts'
 import { becomeLeader } from './role.ts'
@@ -19,7 +19,7 @@ export const NOP_COMMAND: Command = {
  *
  * Source: etcd v0.4.9, goraft, server.go, leaderLoop.
  */
-export function lead(raft: GoRaft, nowUs: number): void {
+export function startLeading(raft: GoRaft, nowUs: number): void {
   for (const [peer, progress] of raft.peers) {
     startHeartbeat(raft, peer, progress, nowUs)
     progress.prevLogIndex = raft.log.lastIndex
@@ -32,14 +32,19 @@ export function lead(raft: GoRaft, nowUs: number): void {
  *
  * Source: etcd v0.4.9, goraft, server.go, followerLoop.
  */
-export function leadAlone(raft: GoRaft, command: Command, ticket: Ticket, nowUs: number): void {
+export function bootstrap(
+  raft: GoRaft,
+  command: Command,
+  requestId: RequestId,
+  nowUs: number,
+): void {
   if (raft.state !== 'follower' || raft.log.lastIndex > 0) {
-    propose(raft, command, ticket)
+    propose(raft, command, requestId)
     return
   }
   becomeLeader(raft)
-  propose(raft, command, ticket)
-  lead(raft, nowUs)
+  propose(raft, command, requestId)
+  startLeading(raft, nowUs)
 }
 
 /**
@@ -48,14 +53,14 @@ export function leadAlone(raft: GoRaft, command: Command, ticket: Ticket, nowUs:
  *
  * Source: etcd v0.4.9, goraft, server.go, processCommand.
  */
-export function propose(raft: GoRaft, command: Command, ticket: Ticket): void {
+export function propose(raft: GoRaft, command: Command, requestId: RequestId): void {
   if (raft.state !== 'leader') {
-    if (ticket !== 0) emit(raft, { kind: 'proposal-refused', ticket })
+    if (requestId !== 0) emit(raft, { kind: 'proposal-rejected', requestId })
     return
   }
   const entry: LogEntry = { index: raft.log.lastIndex + 1, term: raft.term, command }
   appendEntry(raft.log, entry)
-  if (ticket !== 0) putTicket(raft.tickets, entry.index, ticket)
+  if (requestId !== 0) addProposal(raft.proposals, entry.index, requestId)
   emit(raft, { kind: 'appended', entries: [entry] })
   raft.synced.add(raft.settings.name)
   if (raft.peers.size === 0) raft.commitTarget = entry.index

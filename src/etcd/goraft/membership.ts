@@ -1,6 +1,6 @@
 import { createProgress, startHeartbeat } from './progress.ts'
 import { emit, type GoRaft } from './raft.ts'
-import { bidFarewell } from './replicate.ts'
+import { sendFinalAppend } from './replicate.ts'
 
 /**
  * Adds a peer when the owner applies a join: the quorum rises at once, and a leader starts to send
@@ -30,7 +30,7 @@ export function removePeer(raft: GoRaft, name: string): void {
   raft.peers.delete(name)
   if (raft.state === 'leader') {
     emit(raft, { kind: 'stop-heartbeat', peer: name })
-    bidFarewell(raft, name, progress)
+    sendFinalAppend(raft, name, progress)
   }
   emit(raft, { kind: 'peer-removed', peer: name })
 }

@@ -1,35 +1,43 @@
-import type { Ticket } from './effect.ts'
+import type { RequestId } from './effect.ts'
 
 /** Somebody who waits for an entry. */
-export interface TicketAt {
+export interface PendingProposal {
   readonly index: number
-  readonly ticket: Ticket
+  readonly requestId: RequestId
 }
 
 /**
  * Who waits for entries, by ascending index, at most one for each. A list: a map that one entry
  * after the other enters and leaves builds itself anew each time, and few wait at once.
  */
-export type Tickets = TicketAt[]
+export type PendingProposals = PendingProposal[]
 
 /** Notes who waits for the entry at `index`, instead of whoever waited there before. */
-export function putTicket(tickets: Tickets, index: number, ticket: Ticket): void {
-  const before = tickets.findLastIndex((waiting) => waiting.index < index) + 1
-  const replaced = tickets[before]?.index === index ? 1 : 0
-  tickets.splice(before, replaced, { index, ticket })
+export function addProposal(
+  proposals: PendingProposals,
+  index: number,
+  requestId: RequestId,
+): void {
+  const before = proposals.findLastIndex((proposal) => proposal.index < index) + 1
+  const replaced = proposals[before]?.index === index ? 1 : 0
+  proposals.splice(before, replaced, { index, requestId })
 }
 
 /** Takes the ticket that waits for the entry at `index`; undefined when nobody waits. */
-export function pickTicket(tickets: Tickets, index: number): Ticket | undefined {
-  if (tickets.length === 0) return undefined
-  const place = tickets.findIndex((waiting) => waiting.index >= index)
-  if (tickets[place]?.index !== index) return undefined
-  return tickets.splice(place, 1)[0]?.ticket
+export function removeProposal(proposals: PendingProposals, index: number): RequestId | undefined {
+  if (proposals.length === 0) return undefined
+  const position = proposals.findIndex((proposal) => proposal.index >= index)
+  if (proposals[position]?.index !== index) return undefined
+  return proposals.splice(position, 1)[0]?.requestId
 }
 
 /** Takes the tickets from one index to another, both included, in their order. */
-export function pickTickets(tickets: Tickets, from: number, to: number): readonly Ticket[] {
-  const picked = tickets.filter(({ index }) => index >= from && index <= to)
-  for (const { index } of picked) pickTicket(tickets, index)
-  return picked.map(({ ticket }) => ticket)
+export function removeProposals(
+  proposals: PendingProposals,
+  from: number,
+  to: number,
+): readonly RequestId[] {
+  const removed = proposals.filter(({ index }) => index >= from && index <= to)
+  for (const { index } of removed) removeProposal(proposals, index)
+  return removed.map(({ requestId }) => requestId)
 }

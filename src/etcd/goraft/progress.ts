@@ -4,9 +4,9 @@ import { emit, type GoRaft, type Progress } from './raft.ts'
 export function createProgress(nowUs: number): Progress {
   return {
     prevLogIndex: 0,
-    awaiting: 0,
+    inflight: 0,
     lastRequest: undefined,
-    tickKept: false,
+    tickPending: false,
     lastActivityUs: nowUs,
     missed: 0,
     backoffSeconds: 1,
@@ -21,15 +21,15 @@ export function startHeartbeat(
   progress: Progress,
   nowUs: number,
 ): void {
-  progress.awaiting = 0
+  progress.inflight = 0
   progress.lastRequest = undefined
-  progress.tickKept = false
-  reach(progress, nowUs)
+  progress.tickPending = false
+  recordContact(progress, nowUs)
   emit(raft, { kind: 'start-heartbeat', peer })
 }
 
 /** Notes that the peer was reached: its warnings begin anew. */
-export function reach(progress: Progress, nowUs: number): void {
+export function recordContact(progress: Progress, nowUs: number): void {
   progress.lastActivityUs = nowUs
   progress.missed = 0
   progress.backoffSeconds = 1

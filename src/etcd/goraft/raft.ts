@@ -1,10 +1,10 @@
 import { present } from '../../base/assert.ts'
 import type { GoRaftRules } from './bug-hooks.ts'
-import type { Attempt, Effect, RaftState, Ticket } from './effect.ts'
+import type { Attempt, Effect, RaftState, RequestId } from './effect.ts'
 import type { RaftInput } from './input.ts'
 import { appendEntry, cloneLog, createLog, entryAt, type RaftLog } from './log.ts'
 import type { AppendReply, AppendRequest, LogEntry } from './message.ts'
-import { pickTicket, type Tickets } from './pending-proposals.ts'
+import { type PendingProposals, removeProposal } from './pending-proposals.ts'
 
 /** What a member is made of; never changes. */
 export interface RaftSettings {
@@ -17,7 +17,7 @@ export interface RaftSettings {
 }
 
 /** What the disk kept: neither term nor vote are ever written. */
-export interface RaftRecords {
+export interface PersistedState {
   /** The log file in order; its first entry is the one behind `startIndex`. */
   readonly entries: readonly LogEntry[]
   /** Last index that was compacted away, and its term; 0 and 0 without compaction. */
@@ -34,11 +34,11 @@ export interface Progress {
   /** What the peer is believed to hold. */
   prevLogIndex: number
   /** The append whose outcome is outstanding; 0: none. */
-  awaiting: Attempt
+  inflight: Attempt
   /** The request sent last; sent again as it is while nothing changed. */
   lastRequest: AppendRequest | undefined
   /** A tick came while an outcome was outstanding. */
-  tickKept: boolean
+  tickPending: boolean
   /** When it was last reached, or when the heartbeats to it began. Microseconds, monotonic. */
   lastActivityUs: number
   /** Failures since the peer was last reached, without those that printed a line except the first. */
@@ -50,7 +50,7 @@ export interface Progress {
 /** A leader that has learnt of a higher term, and waits for its calls to end. */
 export interface SteppingDown {
   /** Peers whose call is under way, each with whether it is the last one. */
-  readonly calls: Map<string, boolean>
+  readonly rpcs: Map<string, boolean>
   /** What waits until then, in order; the first one told of the term. */
   readonly inputs: RaftInput[]
 }
@@ -77,17 +77,17 @@ export interface GoRaft {
   synced: Set<string>
   peers: Map<string, Progress>
   /** Removed peers whose last append waits for the outcome of the one before. */
-  leaving: Map<string, Progress>
+  removedPeers: Map<string, Progress>
   /** While it waits for the end of its calls; null otherwise. */
   steppingDown: SteppingDown | null
   /** Who waits for the entry at an index. */
-  readonly tickets: Tickets
+  readonly proposals: PendingProposals
   /** How many appends were sent. */
   attempts: number
   /** When the election timer was last armed. */
   armedUs: number
   /** No further `heartbeat-near-timeout` before this time. */
-  nearWarningUs: number
+  nextLateWarningUs: number
   /** Answered last; answered again as it is while nothing changed. */
   lastReply: AppendReply | undefined
   /** Effects that were not taken yet, from `effectPosition` on. */
@@ -113,10 +113,10 @@ export function createRaft(settings: RaftSettings): GoRaft {
  *
  * Source: etcd v0.4.9, goraft, server.go, Init.
  */
-export function restoreRaft(settings: RaftSettings, records: RaftRecords): GoRaft {
-  const log = createLog(records.startIndex, records.startTerm)
-  for (const entry of records.entries) appendEntry(log, entry)
-  const applied = Math.max(records.startIndex, records.snapshotIndex)
+export function restoreRaft(settings: RaftSettings, persisted: PersistedState): GoRaft {
+  const log = createLog(persisted.startIndex, persisted.startTerm)
+  for (const entry of persisted.entries) appendEntry(log, entry)
+  const applied = Math.max(persisted.startIndex, persisted.snapshotIndex)
   return {
     settings,
     state: 'initialized',
@@ -125,17 +125,17 @@ export function restoreRaft(settings: RaftSettings, records: RaftRecords): GoRaf
     leader: '',
     log,
     commitIndex: applied,
-    commitTarget: Math.max(applied, Math.min(records.commitIndex, log.lastIndex)),
-    snapshotIndex: records.snapshotIndex,
+    commitTarget: Math.max(applied, Math.min(persisted.commitIndex, log.lastIndex)),
+    snapshotIndex: persisted.snapshotIndex,
     voteCount: 0,
     synced: new Set(),
     peers: new Map(),
-    leaving: new Map(),
+    removedPeers: new Map(),
     steppingDown: null,
-    tickets: [],
+    proposals: [],
     attempts: 0,
     armedUs: 0,
-    nearWarningUs: 0,
+    nextLateWarningUs: 0,
     lastReply: undefined,
     effects: [],
     effectPosition: 0,
@@ -149,12 +149,12 @@ export function cloneRaft(raft: GoRaft): GoRaft {
     log: cloneLog(raft.log),
     synced: new Set(raft.synced),
     peers: cloneProgress(raft.peers),
-    leaving: cloneProgress(raft.leaving),
+    removedPeers: cloneProgress(raft.removedPeers),
     steppingDown: raft.steppingDown && {
-      calls: new Map(raft.steppingDown.calls),
+      rpcs: new Map(raft.steppingDown.rpcs),
       inputs: [...raft.steppingDown.inputs],
     },
-    tickets: [...raft.tickets],
+    proposals: [...raft.proposals],
     effects: raft.effects.slice(raft.effectPosition),
     effectPosition: 0,
   }
@@ -195,8 +195,8 @@ export function nextCommitted(raft: GoRaft): LogEntry | undefined {
 }
 
 /** Takes the ticket that waits for the entry at `index`; undefined when nobody waits. */
-export function takeTicket(raft: GoRaft, index: number): Ticket | undefined {
-  return pickTicket(raft.tickets, index)
+export function takeProposal(raft: GoRaft, index: number): RequestId | undefined {
+  return removeProposal(raft.proposals, index)
 }
 
 /** When the peer was last reached, for the removal of inactive members; undefined if unknown. */

@@ -1,8 +1,8 @@
-import type { Ticket } from './effect.ts'
+import type { RequestId } from './effect.ts'
 import { compactLog, createLog, termAt } from './log.ts'
 import { addPeer } from './membership.ts'
 import type { SnapshotRecoveryRequest, SnapshotRequest } from './message.ts'
-import { pickTickets } from './pending-proposals.ts'
+import { removeProposals } from './pending-proposals.ts'
 import { emit, type GoRaft } from './raft.ts'
 import { changeState, disarmElection } from './role.ts'
 
@@ -14,11 +14,11 @@ import { changeState, disarmElection } from './role.ts'
  */
 export function handleSnapshotRequest(
   raft: GoRaft,
-  ticket: Ticket,
+  requestId: RequestId,
   message: SnapshotRequest,
 ): void {
   if (raft.state !== 'follower') {
-    emit(raft, { kind: 'reply-stopped', ticket })
+    emit(raft, { kind: 'reply-stopped', requestId })
     return
   }
   const { lastIndex, lastTerm } = message
@@ -28,7 +28,7 @@ export function handleSnapshotRequest(
     disarmElection(raft)
     changeState(raft, 'snapshotting')
   }
-  emit(raft, { kind: 'reply-snapshot', ticket, message: { success: !isHeld } })
+  emit(raft, { kind: 'reply-snapshot', requestId, message: { success: !isHeld } })
 }
 
 /**
@@ -39,12 +39,12 @@ export function handleSnapshotRequest(
  */
 export function handleSnapshotRecovery(
   raft: GoRaft,
-  ticket: Ticket,
+  requestId: RequestId,
   message: SnapshotRecoveryRequest,
   nowUs: number,
 ): void {
   if (raft.state !== 'snapshotting') {
-    emit(raft, { kind: 'reply-stopped', ticket })
+    emit(raft, { kind: 'reply-stopped', requestId })
     return
   }
   const { lastIndex, lastTerm } = message
@@ -56,9 +56,9 @@ export function handleSnapshotRecovery(
   else compactLog(raft.log, lastIndex)
   raft.log.startTerm = lastTerm
   // Entries carry who waits for them: with the entries they are gone, and those clients hang.
-  pickTickets(raft.tickets, 0, lastIndex)
+  removeProposals(raft.proposals, 0, lastIndex)
   emit(raft, { kind: 'recover', message })
   for (const member of message.members) addPeer(raft, member, nowUs)
   const reply = { term: lastTerm, success: true, commitIndex: lastIndex }
-  emit(raft, { kind: 'reply-snapshot', ticket, message: reply })
+  emit(raft, { kind: 'reply-snapshot', requestId, message: reply })
 }

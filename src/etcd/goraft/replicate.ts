@@ -1,22 +1,22 @@
 import type { Attempt } from './effect.ts'
 import { entriesAfter, termAt } from './log.ts'
 import type { AppendReply, AppendRequest, SnapshotRecoveryReply, SnapshotReply } from './message.ts'
-import { reach } from './progress.ts'
+import { recordContact } from './progress.ts'
 import { emit, type GoRaft, type Progress } from './raft.ts'
 import { adoptTerm, armElection, panic, quorumOf } from './role.ts'
 
 /** Entries in one append, unless it begins at the very start of the log. Source: goraft. */
-const ENTRIES_PER_APPEND = 2000
+const MAX_ENTRIES_PER_APPEND = 2000
 
 /** Back-off of heartbeat warnings stops rising here. Source: goraft. */
-const LONGEST_BACKOFF_SECONDS = 15
+const MAX_BACKOFF_SECONDS = 15
 
 /** A tick: sends one append, or keeps the tick while an outcome is outstanding. */
 export function handleHeartbeatDue(raft: GoRaft, peer: string): void {
   if (raft.state !== 'leader') return
   const progress = raft.peers.get(peer)
   if (progress === undefined) return
-  if (progress.awaiting !== 0) progress.tickKept = true
+  if (progress.inflight !== 0) progress.tickPending = true
   else sendAppend(raft, peer, progress)
 }
 
@@ -45,7 +45,7 @@ export function sendAppend(raft: GoRaft, peer: string, progress: Progress): void
 /** Numbers what is sent next; its outcome is outstanding from now on. */
 function beginAttempt(raft: GoRaft, progress: Progress): Attempt {
   raft.attempts += 1
-  progress.awaiting = raft.attempts
+  progress.inflight = raft.attempts
   progress.lastRequest = undefined
   return raft.attempts
 }
@@ -63,7 +63,7 @@ export function handleSnapshotReply(
   nowUs: number,
 ): void {
   const { peer } = from
-  const progress = settle(raft, peer, from.attempt)
+  const progress = completeAttempt(raft, peer, from.attempt)
   if (progress === undefined) return
   progress.lastActivityUs = nowUs
   if (reply.success && !('commitIndex' in reply)) {
@@ -71,7 +71,7 @@ export function handleSnapshotReply(
     return
   }
   if (reply.success && 'commitIndex' in reply) progress.prevLogIndex = reply.commitIndex
-  goOn(raft, peer, progress)
+  sendPending(raft, peer, progress)
 }
 
 /** Handles a snapshot without an answer: no line is due, and it is offered again. */
@@ -79,8 +79,8 @@ export function handleSnapshotFailed(
   raft: GoRaft,
   from: { readonly peer: string; readonly attempt: Attempt },
 ): void {
-  const progress = settle(raft, from.peer, from.attempt)
-  if (progress !== undefined) goOn(raft, from.peer, progress)
+  const progress = completeAttempt(raft, from.peer, from.attempt)
+  if (progress !== undefined) sendPending(raft, from.peer, progress)
 }
 
 /** The next request to a peer; the very same object while nothing changed. */
@@ -97,7 +97,7 @@ function appendMessage(raft: GoRaft, progress: Progress): AppendRequest {
   ) {
     return lastRequest
   }
-  const limit = prevLogIndex === log.startIndex ? log.lastIndex : ENTRIES_PER_APPEND
+  const limit = prevLogIndex === log.startIndex ? log.lastIndex : MAX_ENTRIES_PER_APPEND
   return {
     term,
     prevLogIndex,
@@ -120,20 +120,20 @@ export function handleAppendReply(
   reply: AppendReply,
   nowUs: number,
 ): void {
-  const progress = settle(raft, from.peer, from.attempt)
+  const progress = completeAttempt(raft, from.peer, from.attempt)
   if (progress === undefined) return
-  reach(progress, nowUs)
-  const syncs = noteReply(raft, progress, reply)
+  recordContact(progress, nowUs)
+  const countsAsSynced = recordReply(raft, progress, reply)
   if (reply.term > raft.term) {
     adoptTerm(raft, reply.term, '')
     armElection(raft, nowUs)
     return
   }
   if (reply.success) {
-    if (syncs) raft.synced.add(from.peer)
+    if (countsAsSynced) raft.synced.add(from.peer)
     advanceCommit(raft)
   }
-  goOn(raft, from.peer, progress)
+  sendPending(raft, from.peer, progress)
 }
 
 /** Handles an append without an answer. */
@@ -143,19 +143,19 @@ export function handleAppendFailed(
   nowUs: number,
 ): void {
   const { peer } = from
-  const progress = settle(raft, peer, from.attempt)
+  const progress = completeAttempt(raft, peer, from.attempt)
   if (progress === undefined) return
-  noteFailure(raft, peer, progress, nowUs)
-  goOn(raft, peer, progress)
+  recordFailure(raft, peer, progress, nowUs)
+  sendPending(raft, peer, progress)
 }
 
 /** Notes that a peer did not answer: a line is due at first, then after 2, 4, 8, 15 s. */
-export function noteFailure(raft: GoRaft, peer: string, progress: Progress, nowUs: number): void {
+export function recordFailure(raft: GoRaft, peer: string, progress: Progress, nowUs: number): void {
   // The failure that prints a line is not counted itself, except the first one: this gives the
   // measured 1, 40, 119 of a refusing peer (a failure every 50 ms).
   if (progress.missed === 0 || nowUs < progress.nextWarningUs) progress.missed += 1
   if (nowUs >= progress.nextWarningUs) {
-    progress.backoffSeconds = Math.min(2 * progress.backoffSeconds, LONGEST_BACKOFF_SECONDS)
+    progress.backoffSeconds = Math.min(2 * progress.backoffSeconds, MAX_BACKOFF_SECONDS)
     progress.nextWarningUs = nowUs + progress.backoffSeconds * 1_000_000
     const { missed, backoffSeconds } = progress
     emit(raft, { kind: 'heartbeat-timed-out', peer, missed, backoffSeconds })
@@ -163,39 +163,39 @@ export function noteFailure(raft: GoRaft, peer: string, progress: Progress, nowU
 }
 
 /** The progress whose outstanding append this is the outcome of; undefined when it is not. */
-function settle(raft: GoRaft, peer: string, attempt: Attempt): Progress | undefined {
+function completeAttempt(raft: GoRaft, peer: string, attempt: Attempt): Progress | undefined {
   if (raft.state !== 'leader' || attempt === 0) return undefined
-  const leaving = raft.leaving.get(peer)
-  const progress = leaving?.awaiting === attempt ? leaving : raft.peers.get(peer)
-  if (progress?.awaiting !== attempt) return undefined
-  progress.awaiting = 0
+  const removedPeers = raft.removedPeers.get(peer)
+  const progress = removedPeers?.inflight === attempt ? removedPeers : raft.peers.get(peer)
+  if (progress?.inflight !== attempt) return undefined
+  progress.inflight = 0
   return progress
 }
 
 /** Sends the kept tick's append, or the last one to a removed peer. */
-function goOn(raft: GoRaft, peer: string, progress: Progress): void {
-  if (raft.leaving.get(peer) === progress) {
-    raft.leaving.delete(peer)
+function sendPending(raft: GoRaft, peer: string, progress: Progress): void {
+  if (raft.removedPeers.get(peer) === progress) {
+    raft.removedPeers.delete(peer)
     sendAppend(raft, peer, progress)
-  } else if (progress.tickKept) {
-    progress.tickKept = false
+  } else if (progress.tickPending) {
+    progress.tickPending = false
     sendAppend(raft, peer, progress)
   }
 }
 
 /** Sends the last append to a peer that was removed, at once or after the outstanding one. */
-export function bidFarewell(raft: GoRaft, peer: string, progress: Progress): void {
-  if (progress.awaiting !== 0) raft.leaving.set(peer, progress)
+export function sendFinalAppend(raft: GoRaft, peer: string, progress: Progress): void {
+  if (progress.inflight !== 0) raft.removedPeers.set(peer, progress)
   else sendAppend(raft, peer, progress)
 }
 
 /** Learns from an answer what the peer holds. True when it holds an entry of the current term. */
-function noteReply(raft: GoRaft, progress: Progress, reply: AppendReply): boolean {
+function recordReply(raft: GoRaft, progress: Progress, reply: AppendReply): boolean {
   const { rules } = raft.settings
   const request = progress.lastRequest
   if (request === undefined) return false
   if (!reply.success) {
-    progress.prevLogIndex = rules.stepBack({
+    progress.prevLogIndex = rules.prevIndexAfterRejection({
       prevLogIndex: progress.prevLogIndex,
       requestTerm: request.term,
       replyTerm: reply.term,
@@ -209,15 +209,15 @@ function noteReply(raft: GoRaft, progress: Progress, reply: AppendReply): boolea
   const last = entries.length === 0 ? undefined : entries[entries.length - 1]
   if (last === undefined) return false
   progress.prevLogIndex = last.index
-  return rules.syncs(last.term, raft.term)
+  return rules.countsAsSynced(last.term, raft.term)
 }
 
 function advanceCommit(raft: GoRaft): void {
   if (raft.commitTarget === raft.log.lastIndex) return
-  const heldIndexes = [raft.log.lastIndex]
-  for (const progress of raft.peers.values()) heldIndexes.push(progress.prevLogIndex)
-  const index = raft.settings.rules.committable({
-    heldIndexes,
+  const matchIndexes = [raft.log.lastIndex]
+  for (const progress of raft.peers.values()) matchIndexes.push(progress.prevLogIndex)
+  const index = raft.settings.rules.committableIndex({
+    matchIndexes,
     syncedCount: raft.synced.size,
     quorum: quorumOf(raft),
   })

@@ -58,11 +58,11 @@ export function adoptTerm(raft: GoRaft, term: number, leader: string): void {
 /** Ends all heartbeats; outcomes that are still outstanding will be ignored. */
 function stopHeartbeats(raft: GoRaft): void {
   for (const [peer, progress] of raft.peers) {
-    progress.awaiting = 0
+    progress.inflight = 0
     progress.lastRequest = undefined
     emit(raft, { kind: 'stop-heartbeat', peer })
   }
-  raft.leaving.clear()
+  raft.removedPeers.clear()
 }
 
 /** Ends the member for good. Source: etcd v0.4.9, goraft, server.go, Stop. */
@@ -73,7 +73,7 @@ export function stop(raft: GoRaft): void {
 }
 
 /** The process dies: nothing after this is handled. */
-export function panic(raft: GoRaft, claim: string): void {
+export function panic(raft: GoRaft, message: string): void {
   raft.state = 'stopped'
-  emit(raft, { kind: 'panic', claim })
+  emit(raft, { kind: 'panic', message })
 }

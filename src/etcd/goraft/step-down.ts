@@ -1,29 +1,29 @@
 import type { RaftInput } from './input.ts'
 import type { GoRaft } from './raft.ts'
-import { noteFailure, sendAppend } from './replicate.ts'
+import { recordFailure, sendAppend } from './replicate.ts'
 
 /** Whether an input waits because this leader steps down, or has it begin to. */
-export function mustWait(raft: GoRaft, input: RaftInput): boolean {
+export function shouldDefer(raft: GoRaft, input: RaftInput): boolean {
   if (raft.steppingDown !== null) return true
-  if (raft.state !== 'leader' || !tellsHigherTerm(raft, input)) return false
-  const calls = new Map<string, boolean>()
-  for (const [peer, { awaiting }] of raft.peers) {
+  if (raft.state !== 'leader' || !hasHigherTerm(raft, input)) return false
+  const rpcs = new Map<string, boolean>()
+  for (const [peer, { inflight }] of raft.peers) {
     const isOver = input.kind === 'append-reply' && input.peer === peer
-    if (awaiting !== 0 && !isOver) calls.set(peer, false)
+    if (inflight !== 0 && !isOver) rpcs.set(peer, false)
   }
-  if (calls.size > 0) raft.steppingDown = { calls, inputs: [] }
-  return calls.size > 0
+  if (rpcs.size > 0) raft.steppingDown = { rpcs, inputs: [] }
+  return rpcs.size > 0
 }
 
-function tellsHigherTerm({ term, peers, settings }: GoRaft, input: RaftInput): boolean {
+function hasHigherTerm({ term, peers, settings }: GoRaft, input: RaftInput): boolean {
   switch (input.kind) {
     case 'append-request':
       return input.message.term > term
     case 'append-reply':
       return input.reply.term > term
     case 'vote-request': {
-      const { term: asked, candidateName } = input.message
-      return asked > term && settings.rules.mayBeHeard(peers.has(candidateName))
+      const { term: requestTerm, candidateName } = input.message
+      return requestTerm > term && settings.rules.acceptsCandidate(peers.has(candidateName))
     }
     default:
       return false
@@ -40,38 +40,38 @@ function tellsHigherTerm({ term, peers, settings }: GoRaft, input: RaftInput): b
  *
  * Source: etcd v0.4.9, goraft, server.go, updateCurrentTerm, and peer.go, heartbeat; measured.
  */
-export function wait(raft: GoRaft, input: RaftInput, nowUs: number): readonly RaftInput[] {
+export function deferInput(raft: GoRaft, input: RaftInput, nowUs: number): readonly RaftInput[] {
   const { steppingDown } = raft
   if (steppingDown === null) return [input]
-  const { calls, inputs } = steppingDown
-  if ('attempt' in input && inputs.length > 0) endCall(raft, input, calls, nowUs)
+  const { rpcs, inputs } = steppingDown
+  if ('attempt' in input && inputs.length > 0) completeRpc(raft, input, rpcs, nowUs)
   else if (input.kind === 'heartbeat-due') {
     const progress = raft.peers.get(input.peer)
-    if (progress !== undefined && calls.has(input.peer)) progress.tickKept = true
+    if (progress !== undefined && rpcs.has(input.peer)) progress.tickPending = true
   } else inputs.push(input)
-  if (calls.size > 0) return []
+  if (rpcs.size > 0) return []
   raft.steppingDown = null
   return inputs
 }
 
-function endCall(
+function completeRpc(
   raft: GoRaft,
   input: Extract<RaftInput, { readonly attempt: number }>,
-  calls: Map<string, boolean>,
+  rpcs: Map<string, boolean>,
   nowUs: number,
 ): void {
   const { peer, attempt } = input
   const progress = raft.peers.get(peer)
-  if (progress === undefined) calls.delete(peer)
-  if (progress?.awaiting !== attempt || !calls.has(peer)) return
-  progress.awaiting = 0
-  if (input.kind === 'append-failed') noteFailure(raft, peer, progress, nowUs)
-  const { tickKept } = progress
-  progress.tickKept = false
-  if (tickKept && 'ticksOn' in input && input.ticksOn === true) {
-    calls.set(peer, true)
+  if (progress === undefined) rpcs.delete(peer)
+  if (progress?.inflight !== attempt || !rpcs.has(peer)) return
+  progress.inflight = 0
+  if (input.kind === 'append-failed') recordFailure(raft, peer, progress, nowUs)
+  const { tickPending } = progress
+  progress.tickPending = false
+  if (tickPending && 'tickBeforeStop' in input && input.tickBeforeStop === true) {
+    rpcs.set(peer, true)
     sendAppend(raft, peer, progress)
-  } else calls.delete(peer)
+  } else rpcs.delete(peer)
 }
 
 /**
@@ -79,5 +79,5 @@ function endCall(
  *
  * Departure: upstream can go on several times; no more than two calls were ever measured.
  */
-export const mayTickOn = ({ steppingDown, peers }: GoRaft, peer: string): boolean =>
-  steppingDown?.calls.get(peer) === false && peers.get(peer)?.tickKept === true
+export const tickRacesStop = ({ steppingDown, peers }: GoRaft, peer: string): boolean =>
+  steppingDown?.rpcs.get(peer) === false && peers.get(peer)?.tickPending === true

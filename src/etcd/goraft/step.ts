@@ -2,7 +2,7 @@ import { unreachable } from '../../base/unreachable.ts'
 import { handleElectionDue, handleVoteReply, handleVoteRequest } from './election.ts'
 import { handleAppendRequest } from './follower.ts'
 import type { RaftInput } from './input.ts'
-import { leadAlone, propose } from './leader.ts'
+import { bootstrap, propose } from './leader.ts'
 import { emit, type GoRaft } from './raft.ts'
 import { handleSnapshotRecovery, handleSnapshotRequest } from './recovery.ts'
 import {
@@ -13,7 +13,7 @@ import {
   handleSnapshotReply,
 } from './replicate.ts'
 import { armElection, changeState, stop } from './role.ts'
-import { mustWait, wait } from './step-down.ts'
+import { deferInput, shouldDefer } from './step-down.ts'
 
 /**
  * Handles one input. Afterwards the owner takes all effects, then applies what is committed:
@@ -22,11 +22,11 @@ import { mustWait, wait } from './step-down.ts'
  * @param nowUs Monotonic time of this member's machine in whole microseconds; never decreases.
  */
 export function step(raft: GoRaft, input: RaftInput, nowUs: number): void {
-  if (!mustWait(raft, input)) {
+  if (!shouldDefer(raft, input)) {
     handle(raft, input, nowUs)
     return
   }
-  for (const waited of wait(raft, input, nowUs)) handle(raft, waited, nowUs)
+  for (const deferred of deferInput(raft, input, nowUs)) handle(raft, deferred, nowUs)
 }
 
 function handle(raft: GoRaft, input: RaftInput, nowUs: number): void {
@@ -35,8 +35,8 @@ function handle(raft: GoRaft, input: RaftInput, nowUs: number): void {
       handleHeartbeatDue(raft, input.peer)
       break
     case 'append-request':
-      if (runs(raft)) handleAppendRequest(raft, input.ticket, input.message, nowUs)
-      else emit(raft, { kind: 'reply-stopped', ticket: input.ticket })
+      if (isRunning(raft)) handleAppendRequest(raft, input.requestId, input.message, nowUs)
+      else emit(raft, { kind: 'reply-stopped', requestId: input.requestId })
       break
     case 'append-reply':
       handleAppendReply(raft, input, input.reply, nowUs)
@@ -48,8 +48,8 @@ function handle(raft: GoRaft, input: RaftInput, nowUs: number): void {
       handleElectionDue(raft, nowUs)
       break
     case 'vote-request':
-      if (runs(raft)) handleVoteRequest(raft, input.ticket, input.message, nowUs)
-      else emit(raft, { kind: 'reply-stopped', ticket: input.ticket })
+      if (isRunning(raft)) handleVoteRequest(raft, input.requestId, input.message, nowUs)
+      else emit(raft, { kind: 'reply-stopped', requestId: input.requestId })
       break
     case 'vote-reply':
       handleVoteReply(raft, input, input.reply, nowUs)
@@ -57,10 +57,10 @@ function handle(raft: GoRaft, input: RaftInput, nowUs: number): void {
     case 'vote-failed':
       break
     case 'snapshot-request':
-      handleSnapshotRequest(raft, input.ticket, input.message)
+      handleSnapshotRequest(raft, input.requestId, input.message)
       break
     case 'snapshot-recovery':
-      handleSnapshotRecovery(raft, input.ticket, input.message, nowUs)
+      handleSnapshotRecovery(raft, input.requestId, input.message, nowUs)
       break
     case 'snapshot-reply':
       handleSnapshotReply(raft, input, input.reply, nowUs)
@@ -69,10 +69,10 @@ function handle(raft: GoRaft, input: RaftInput, nowUs: number): void {
       handleSnapshotFailed(raft, input)
       break
     case 'propose':
-      propose(raft, input.command, input.ticket)
+      propose(raft, input.command, input.requestId)
       break
-    case 'lead-alone':
-      leadAlone(raft, input.command, input.ticket, nowUs)
+    case 'bootstrap':
+      bootstrap(raft, input.command, input.requestId, nowUs)
       break
     case 'start':
       start(raft, nowUs)
@@ -93,6 +93,6 @@ function start(raft: GoRaft, nowUs: number): void {
   armElection(raft, nowUs)
 }
 
-function runs(raft: GoRaft): boolean {
+function isRunning(raft: GoRaft): boolean {
   return raft.state !== 'initialized' && raft.state !== 'stopped'
 }

@@ -77,7 +77,7 @@ export interface Server {
   tickers: Tickers
   statistics: ServerStatistics
   /**
-   * Tickets of entries that the leader put into the log on its own and waits for; at most three, and
+   * Request IDs of entries that the leader put into the log on its own and waits for; at most three, and
    * a set would build itself anew for each that comes and goes.
    */
   duties: number[]

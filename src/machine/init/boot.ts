@@ -14,7 +14,7 @@ import {
   handleTimeout,
   requestJob,
 } from '../systemd/jobs.ts'
-import { unitsOfTheTime } from '../systemd/shipped-units.ts'
+import { legacyDropIns } from '../systemd/shipped-units.ts'
 import { type AgentStep, findUnit, type Supervisor, type Systemd } from '../systemd/state.ts'
 import type { UnitDefinition } from '../systemd/unit.ts'
 import { continueMetadata, type MetadataRun } from './metadata.ts'
@@ -70,7 +70,7 @@ export const INIT: Program<InitState, InitOptions, InitSystem> = {
     const kept = system.disk.value('files') as { entries: readonly [string, string][] } | undefined
     const files = new Map(kept?.entries)
     if (options.hasOldFleet) {
-      for (const [path, text] of unitsOfTheTime(system.wallClock())) files.set(path, text)
+      for (const [path, text] of legacyDropIns(system.wallClock())) files.set(path, text)
     }
     const state: InitState = { options, files, units: [], agents: [], isLeaving: false }
     const systemd = supervisorOf(state, system)

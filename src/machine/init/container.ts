@@ -4,7 +4,7 @@ import { parseEnvironmentFile } from '../systemd/environment-file.ts'
 /** What decides how a unit's command goes besides its words. */
 export interface UnitOfCommand {
   /** What runs before; empty for a command that is itself one of these. */
-  readonly preparations: readonly CommandLine[]
+  readonly preCommands: readonly CommandLine[]
   readonly environment: ReadonlyMap<string, string>
   readonly environmentFiles: readonly string[]
 }
@@ -55,12 +55,12 @@ function followed(
   files: Files,
 ): Command | undefined {
   const name = args.at(-1)
-  for (const line of unit.preparations) {
+  for (const line of unit.preCommands) {
     const command = line.program === program ? expandCommand(line, unit, files) : undefined
     const named = command && optionsOf(command.args.slice(1)).options
     if (command === undefined || !named?.some(([key, value]) => key === '--name' && value === name))
       continue
-    return etcdInContainer(command, { ...unit, preparations: [] }, files)
+    return etcdInContainer(command, { ...unit, preCommands: [] }, files)
   }
   return undefined
 }

@@ -2,7 +2,7 @@ import { NEVER } from '../../base/time.ts'
 import type { ProcessId } from '../../sim/host/program.ts'
 import type { InitSystem } from '../../sim/host/system.ts'
 import type { Command } from '../systemd/commands.ts'
-import { parseSpan } from '../systemd/words.ts'
+import { parseTimeSpan } from '../systemd/words.ts'
 import { etcdInContainer, isDetached, type UnitOfCommand } from './container.ts'
 import type { StandInOptions } from './stub-program.ts'
 
@@ -65,7 +65,7 @@ function endOf(
   if (!isThere(path, files)) return { code: NOT_THERE, inUs: 0 }
   if (program === 'false') return { code: 1, inUs: 0 }
   if (program === 'sleep') {
-    const inUs = parseSpan(args[0] ?? '') ?? 0
+    const inUs = parseTimeSpan(args[0] ?? '') ?? 0
     return inUs === NEVER ? null : { code: 0, inUs }
   }
   return type === 'oneshot' || program === 'true' || program === 'echo'

@@ -165,13 +165,13 @@ const BLANK_BEHIND = warning(
 
 /** What shows only in the unit as a whole. */
 function wholeTroubles(definition: UnitDefinition, path: ButanePath): readonly UnitTrouble[] {
-  const { name, refusal, commands, environment } = definition
-  if (refusal !== null) {
-    const hint = /more than one ExecStart=/.test(refusal)
+  const { name, loadError, commands, environment } = definition
+  if (loadError !== null) {
+    const hint = /more than one ExecStart=/.test(loadError)
       ? 'Write an empty "ExecStart=" before the new one.'
       : 'Correct the settings that it names.'
-    const isMasked = refusal === `Unit ${name} is masked.`
-    const message = `systemd will not start ${name}: ${refusal.replace(/ Refusing\.$/, '')}`
+    const isMasked = loadError === `Unit ${name} is masked.`
+    const message = `systemd will not start ${name}: ${loadError.replace(/ Refusing\.$/, '')}`
     return isMasked ? [] : [{ path, line: undefined, text: warning('UNIT_REFUSED', message, hint) }]
   }
   if (name !== 'etcd-member.service') return []

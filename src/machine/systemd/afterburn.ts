@@ -55,13 +55,13 @@ export function metadataFile(
   datasource: string,
   { privateIpv4, publicIpv4, hostname }: MachineMetadata,
 ): string | undefined {
-  const told = new Map([
+  const values = new Map([
     ['private', privateIpv4],
     ['public', publicIpv4],
     ['host', hostname],
   ])
   const lines = variablesOf(program, datasource)?.flatMap(([name, value]) => {
-    const text = told.has(value) ? told.get(value) : value
+    const text = values.has(value) ? values.get(value) : value
     return text === null ? [] : [`${name}=${text}\n`]
   })
   return lines?.join('')

@@ -1,6 +1,6 @@
 import { parseEnvironmentFile } from './environment-file.ts'
 import { resolveSpecifiers, type Specifiers } from './specifiers.ts'
-import { expandWord, oddlyEscaped, splitWords } from './words.ts'
+import { expandWord, splitWords, wordsWithUnknownEscapes } from './words.ts'
 
 /** One command of `ExecStart=`, with its variables still in it. */
 export interface CommandLine {
@@ -36,33 +36,33 @@ export function parseCommands(
   specifiers: Specifiers,
 ): Parsed<CommandLine> {
   const words = splitWords(value)
-  if (words === undefined) return refused(`Unbalanced quoting, ignoring: "${value}"`)
-  const problems = oddlyEscaped(value)
+  if (words === undefined) return invalid(`Unbalanced quoting, ignoring: "${value}"`)
+  const problems = wordsWithUnknownEscapes(value)
     .filter((word) => word !== '\\;')
     .map((word) => `Ignoring unknown escape sequences: "${word}"`)
   const values: CommandLine[] = []
-  for (const [written = '', ...rest] of separated(words)) {
-    const [, marks = '', path = ''] = /^([-@:+!]*)(.*)$/s.exec(written) ?? []
-    const problem = pathProblem(path, value)
-    if (problem !== undefined) return refused(problem)
+  for (const [written = '', ...rest] of splitCommands(words)) {
+    const [, prefixes = '', path = ''] = /^([-@:+!]*)(.*)$/s.exec(written) ?? []
+    const problem = validatePath(path, value)
+    if (problem !== undefined) return invalid(problem)
     const resolved = rest.map((word) => resolveSpecifiers(word, unit, specifiers))
     const unknown = rest[resolved.indexOf(undefined)]
     if (unknown !== undefined) {
-      return refused(`Failed to resolve unit specifiers in ${unknown}: Invalid slot`)
+      return invalid(`Failed to resolve unit specifiers in ${unknown}: Invalid slot`)
     }
     values.push({
       path,
       program: path.slice(path.lastIndexOf('/') + 1),
       words: resolved.flatMap((word) => word ?? []),
-      mayFail: marks.includes('-'),
+      mayFail: prefixes.includes('-'),
     })
   }
   return { values, problems }
 }
 
-const refused = (problem: string): Parsed<never> => ({ values: [], problems: [problem] })
+const invalid = (problem: string): Parsed<never> => ({ values: [], problems: [problem] })
 
-function separated(words: readonly string[]): readonly string[][] {
+function splitCommands(words: readonly string[]): readonly string[][] {
   const commands: string[][] = [[]]
   for (const word of words) {
     if (word === ';') commands.push([])
@@ -71,7 +71,7 @@ function separated(words: readonly string[]): readonly string[][] {
   return commands.filter((command) => command.length > 0)
 }
 
-function pathProblem(path: string, value: string): string | undefined {
+function validatePath(path: string, value: string): string | undefined {
   if (path === '') return `Empty path in command line, ignoring: '${value}'`
   if (path.endsWith('/')) return `Executable path specifies a directory: ${path}`
   if (path.startsWith('/') || !path.includes('/')) return undefined

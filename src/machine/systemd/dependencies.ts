@@ -22,8 +22,8 @@ export function planJobs(
   if (!/.\.[a-z]+$/.test(name)) return `Unit name ${name} is not valid.`
   const unit = findUnit(systemd, name) ?? readUnit(systemd, name)
   if (unit === undefined) return `Unit ${name} not found.`
-  const { refusal, requires, wants } = unit.definition
-  if (refusal !== null && kind !== 'stop') return refusalOf(unit)
+  const { loadError, requires, wants } = unit.definition
+  if (loadError !== null && kind !== 'stop') return formatLoadError(unit)
   const planned = transaction.get(unit) ?? []
   // A restart is a start, too.
   if (planned.includes(kind) || (kind === 'start' && planned.at(-1) === 'restart')) return undefined
@@ -31,8 +31,9 @@ export function planJobs(
   const involved = systemd.units.filter((other) => isUp(other) || transaction.has(other))
   for (const other of involved) {
     const { name: another } = other.definition
-    if (kind !== 'start' && isRequired(unit, other)) planJobs(systemd, transaction, kind, another)
-    if (kind !== 'stop' && isRival(unit, other)) planJobs(systemd, transaction, 'stop', another)
+    if (kind !== 'start' && isRequiredBy(unit, other)) planJobs(systemd, transaction, kind, another)
+    if (kind !== 'stop' && areInConflict(unit, other))
+      planJobs(systemd, transaction, 'stop', another)
   }
   if (kind === 'stop') return undefined
   for (const other of requires) {
@@ -48,14 +49,14 @@ export function planJobs(
   return undefined
 }
 
-const refusalOf = ({ definition: { name, refusal } }: Unit): string =>
-  refusal?.endsWith('masked.') === true ? refusal : `Unit ${name} has a bad unit file setting.`
+const formatLoadError = ({ definition: { name, loadError } }: Unit): string =>
+  loadError?.endsWith('masked.') === true ? loadError : `Unit ${name} has a bad unit file setting.`
 
-const isRival = ({ definition: one }: Unit, { definition: other }: Unit): boolean =>
+const areInConflict = ({ definition: one }: Unit, { definition: other }: Unit): boolean =>
   one.conflicts.includes(other.name) || other.conflicts.includes(one.name)
 
 /** Whether another unit cannot do without this one. */
-export const isRequired = (unit: Unit, other: Unit): boolean =>
+export const isRequiredBy = (unit: Unit, other: Unit): boolean =>
   other.definition.requires.includes(unit.definition.name)
 
 /** Loads a unit that is named for the first time; undefined when there is none. */
@@ -74,7 +75,7 @@ function readUnit(systemd: Supervisor, name: string): Unit | undefined {
     starts: { count: 0, sinceUs: 0 },
   }
   systemd.units.push(unit)
-  tellWarnings(systemd, unit)
+  logWarnings(systemd, unit)
   return unit
 }
 
@@ -87,14 +88,14 @@ export function reloadUnits(systemd: Supervisor): void {
     const definition = loadUnit(unit.definition.name, systemd.files, systemd.specifiers)
     if (definition === undefined) continue
     unit.definition = definition
-    tellWarnings(systemd, unit)
+    logWarnings(systemd, unit)
   }
 }
 
-function tellWarnings(systemd: Supervisor, { definition }: Unit): void {
-  const { name, warnings, refusal } = definition
+function logWarnings(systemd: Supervisor, { definition }: Unit): void {
+  const { name, warnings, loadError } = definition
   for (const warning of warnings) log(systemd, warning)
-  if (refusal?.endsWith('Refusing.') === true) log(systemd, `${name}: ${refusal}`)
+  if (loadError?.endsWith('Refusing.') === true) log(systemd, `${name}: ${loadError}`)
 }
 
 /**

@@ -1,7 +1,7 @@
 import { present } from '../../base/assert.ts'
 import type { ProcessId } from '../../sim/host/program.ts'
-import { findCycle, isRequired, planJobs, type Transaction, waitsFor } from './dependencies.ts'
-import { type Exit, endUnit, startUnit, stopUnit } from './service.ts'
+import { findCycle, isRequiredBy, planJobs, type Transaction, waitsFor } from './dependencies.ts'
+import { type Exit, recordExit, startUnit, stopUnit } from './service.ts'
 import { isUp, type Job, type JobResult, log, type Supervisor, type Unit } from './state.ts'
 
 /**
@@ -28,8 +28,8 @@ export function requestJob(
 
 function queueJob(unit: Unit, kind: Job['kind']): void {
   const pending = unit.job?.kind
-  const isThere = kind === 'start' ? isUp(unit) : kind === 'stop' && unit.state === 'inactive'
-  if (pending === undefined && isThere) unit.result = 'done'
+  const isRedundant = kind === 'start' ? isUp(unit) : kind === 'stop' && unit.state === 'inactive'
+  if (pending === undefined && isRedundant) unit.result = 'done'
   else if (pending !== kind && !(pending === 'restart' && kind === 'start')) {
     unit.job = { kind, isRunning: false }
   }
@@ -46,19 +46,20 @@ function breakCycles(systemd: Supervisor, name: string): void {
   // Each round takes a job away.
   for (let cycle = findCycle(units); cycle.length > 0; cycle = findCycle(units)) {
     const others = cycle.filter(({ definition }) => definition.name !== name)
-    const isLoose = (unit: Unit) => !units.some((other) => other.job && isRequired(unit, other))
-    const given = present(others.find(isLoose) ?? others[0], 'a circle has two jobs')
+    const isOptional = (unit: Unit) =>
+      !units.some((other) => other.job && isRequiredBy(unit, other))
+    const victim = present(others.find(isOptional) ?? others[0], 'a circle has two jobs')
     // From the last one on, which waits for the first.
     const from = present(cycle.at(-1), 'a circle has two jobs')
     for (const [position, unit] of cycle.entries()) {
       const found = position === 0 ? 'ordering cycle' : 'dependency'
       log(systemd, `${from.definition.name}: Found ${found} on ${unit.definition.name}/start`)
     }
-    const { name: lost } = given.definition
+    const { name: lost } = victim.definition
     const end = `deleted to break ordering cycle starting with ${from.definition.name}/start`
     log(systemd, `${lost}: Job ${lost}/start ${end}`)
-    given.job = null
-    given.result = 'canceled'
+    victim.job = null
+    victim.result = 'canceled'
   }
 }
 
@@ -67,7 +68,9 @@ function runJobs(systemd: Supervisor): void {
   const { units } = systemd
   // Each round sets a waiting job to work, or is the last; a restart comes twice.
   for (;;) {
-    const unit = units.find((unit) => isFree(unit) && !units.some((other) => waitsFor(unit, other)))
+    const unit = units.find(
+      (unit) => isRunnable(unit) && !units.some((other) => waitsFor(unit, other)),
+    )
     if (unit === undefined || unit.job === null) return
     unit.job = { ...unit.job, isRunning: true }
     const progress = unit.job.kind === 'start' ? startUnit(systemd, unit) : stopUnit(systemd, unit)
@@ -76,7 +79,7 @@ function runJobs(systemd: Supervisor): void {
 }
 
 /** A start waits for the end of the process before, and of the pause before the next one. */
-function isFree({ job, state }: Unit): boolean {
+function isRunnable({ job, state }: Unit): boolean {
   if (job === null || job.isRunning) return false
   return job.kind !== 'start' || (state !== 'stopping' && state !== 'waiting-to-restart')
 }
@@ -89,7 +92,7 @@ function finishJob(systemd: Supervisor, unit: Unit, result: JobResult): void {
   unit.result = result
   if (result === 'done') return
   for (const other of systemd.units) {
-    if (other.job?.kind !== 'start' || !isRequired(unit, other)) continue
+    if (other.job?.kind !== 'start' || !isRequiredBy(unit, other)) continue
     const { name, description } = other.definition
     log(systemd, `Dependency failed for ${description}.`)
     log(systemd, `${name}: Job ${name}/start failed with result 'dependency'.`)
@@ -112,7 +115,7 @@ export function handleReady(systemd: Supervisor, process: ProcessId): void {
 export function handleExit(systemd: Supervisor, process: ProcessId, exit: Exit): void {
   const unit = systemd.units.find((unit) => unit.process === process)
   if (unit === undefined) return
-  const progress = endUnit(systemd, unit, exit)
+  const progress = recordExit(systemd, unit, exit)
   if (progress === 'running') return
   if (unit.job?.isRunning === true) finishJob(systemd, unit, progress)
   // `BindsTo=`: an end that no job has asked for ends others, too.

@@ -1,9 +1,9 @@
-import { parseSpan } from './words.ts'
+import { parseTimeSpan } from './words.ts'
 
 const words = (text: string): ReadonlySet<string> => new Set(text.split(' '))
 
 /** Settings that take one of a few words, with systemd's name of what they are. */
-const CHOICES: ReadonlyMap<string, readonly [string, ReadonlySet<string>]> = new Map([
+const ENUMS: ReadonlyMap<string, readonly [string, ReadonlySet<string>]> = new Map([
   [
     'Restart',
     [
@@ -16,10 +16,10 @@ const CHOICES: ReadonlyMap<string, readonly [string, ReadonlySet<string>]> = new
   ['KillMode', ['kill mode', new Set(['', 'control-group', 'process', 'mixed', 'none'])]],
   ['LogLevelMax', ['log level', words('emerg alert crit err warning notice info debug')]],
 ])
-const SPANS = words(
+const TIME_SPANS = words(
   'RestartSec TimeoutSec TimeoutStartSec StartLimitIntervalSec StartLimitInterval',
 )
-const SWITCHES = words(
+const BOOLEANS = words(
   'RemainAfterExit GuessMainPID RootDirectoryStartOnly NonBlocking SendSIGKILL',
 )
 
@@ -28,15 +28,15 @@ const SWITCHES = words(
  *
  * Source: systemd 252 (run), core/load-fragment.c and shared/conf-parser.c.
  */
-export function settingProblem(key: string, value: string): string | undefined {
-  const choice = CHOICES.get(key)
+export function validateSetting(key: string, value: string): string | undefined {
+  const choice = ENUMS.get(key)
   if (choice !== undefined && !choice[1].has(value)) {
     return `Failed to parse ${choice[0]}, ignoring: ${value}`
   }
-  if (SPANS.has(key) && parseSpan(value) === undefined) {
+  if (TIME_SPANS.has(key) && parseTimeSpan(value) === undefined) {
     return `Failed to parse sec value, ignoring: ${value}`
   }
-  if (SWITCHES.has(key) && !/^(1|0|y|n|yes|no|t|f|true|false|on|off)$/i.test(value)) {
+  if (BOOLEANS.has(key) && !/^(1|0|y|n|yes|no|t|f|true|false|on|off)$/i.test(value)) {
     return `Failed to parse boolean value, ignoring: ${value}`
   }
   if (key === 'StartLimitBurst' && !/^\d+$/.test(value)) {

@@ -146,7 +146,7 @@ ExecStart=/usr/bin/coreos-metadata --cmdline --attributes=/run/metadata/flatcar
  *
  * Source: coreos-overlay, app-admin/fleet, files/fleet.service.
  */
-export function unitsOfTheTime(nowUs: Micros): readonly (readonly [string, string])[] {
+export function legacyDropIns(nowUs: Micros): readonly (readonly [string, string])[] {
   if (nowUs >= APRIL_2015) return []
   return [[`${FOLDER}/fleet.service.d/10-etcd.conf`, '[Unit]\nWants=etcd.service\n']]
 }

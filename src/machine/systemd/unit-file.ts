@@ -74,19 +74,19 @@ function ignoredLine(
 /** Joins lines that end in a backslash; comments between them are left out. */
 function joinLines(text: string): JoinedLine[] {
   const joined: JoinedLine[] = []
-  let begun: string | undefined
+  let pending: string | undefined
   const lines = text.split('\n')
   for (const [position, raw] of lines.entries()) {
     const line = raw.endsWith('\r') ? raw.slice(0, -1) : raw
     if (/^\s*[#;]/.test(line)) continue
     const isContinued = line.endsWith('\\')
     const part = isContinued ? `${line.slice(0, -1)} ` : line
-    begun = (begun ?? '') + part
+    pending = (pending ?? '') + part
     if (isContinued && position < lines.length - 1) continue
-    joined.push({ text: begun, line: position + 1 })
-    begun = undefined
+    joined.push({ text: pending, line: position + 1 })
+    pending = undefined
   }
-  if (begun !== undefined) joined.push({ text: begun, line: lines.length })
+  if (pending !== undefined) joined.push({ text: pending, line: lines.length })
   return joined
 }
 

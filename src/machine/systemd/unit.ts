@@ -1,10 +1,10 @@
 import { type Micros, NEVER } from '../../base/time.ts'
 import { type CommandLine, parseCommands } from './commands.ts'
-import { settingProblem } from './settings.ts'
+import { validateSetting } from './settings.ts'
 import { SHIPPED_UNITS } from './shipped-units.ts'
 import { resolveSpecifiers, type Specifiers } from './specifiers.ts'
 import { type Assignment, parseUnitFile } from './unit-file.ts'
-import { parseSpan, splitWords } from './words.ts'
+import { parseTimeSpan, splitWords } from './words.ts'
 
 /** A unit as systemd understands it after merging its files. */
 export interface UnitDefinition {
@@ -20,12 +20,12 @@ export interface UnitDefinition {
    */
   readonly commands: readonly CommandLine[]
   /** What runs before them, one after the other: `ExecStartPre=`. */
-  readonly preparations: readonly CommandLine[]
+  readonly preCommands: readonly CommandLine[]
   /** In the order of the assignments; a later one of the same name wins in place. */
   readonly environment: ReadonlyMap<string, string>
   /** Paths in order, with a dash before one that may be missing. */
   readonly environmentFiles: readonly string[]
-  readonly restart: RestartRule
+  readonly restart: RestartPolicy
   readonly restartSecUs: Micros
   /** How often it may be started within a span; no limit when either is 0. */
   readonly startLimit: { readonly burst: number; readonly intervalUs: Micros }
@@ -53,22 +53,22 @@ export interface UnitDefinition {
   /** What systemd prints while loading, in its own words. */
   readonly warnings: readonly string[]
   /** Why systemd refuses to start it, in its own words; null when it can start. */
-  readonly refusal: string | null
+  readonly loadError: string | null
 }
 
-export type RestartRule = 'no' | 'always' | 'on-failure'
+export type RestartPolicy = 'no' | 'always' | 'on-failure'
 
 const FOLDERS = ['/etc/systemd/system', '/run/systemd/system', '/usr/lib/systemd/system'] as const
 
 /** What the files of a unit have said so far. */
-interface Loading {
+interface UnitBuilder {
   readonly name: string
   readonly specifiers: Specifiers
   /** By section and key, in order. */
   readonly settings: Map<string, readonly string[]>
   readonly environment: Map<string, string>
   commands: readonly CommandLine[]
-  preparations: readonly CommandLine[]
+  preCommands: readonly CommandLine[]
   readonly warnings: string[]
 }
 
@@ -97,25 +97,25 @@ export function loadUnit(
   if (!/^[^/]+\.[a-z]+$/.test(name) || (isService && text === undefined)) return undefined
   // Where a name was given to the machine, it is that.
   const hostname = files.get('/etc/hostname')?.trim() || specifiers.hostname
-  const loading: Loading = {
+  const builder: UnitBuilder = {
     name,
     specifiers: { ...specifiers, hostname },
     settings: new Map(),
     environment: new Map(),
     commands: [],
-    preparations: [],
+    preCommands: [],
     warnings: [],
   }
-  if (text?.trim() === '') return define(loading, files, `Unit ${name} is masked.`)
+  if (text?.trim() === '') return toDefinition(builder, files, `Unit ${name} is masked.`)
   const found = [
     ...(path === undefined ? [] : [[path, text ?? ''] as const]),
     ...dropIns(names, files),
   ]
   for (const line of found.flatMap(([file, content]) => parseUnitFile(file, content))) {
-    if (line.kind === 'assignment') assign(loading, line.assignment)
-    else loading.warnings.push(line.warning)
+    if (line.kind === 'assignment') assign(builder, line.assignment)
+    else builder.warnings.push(line.warning)
   }
-  return define(loading, files, isService ? refusalOf(loading) : null)
+  return toDefinition(builder, files, isService ? validateService(builder) : null)
 }
 
 /** By file name; of equal names the first folder wins, and an empty one hides the others. */
@@ -136,8 +136,10 @@ function dropIns(
 
 /** Units that have a link in a folder such as "multi-user.target.wants", sorted by name. */
 function linkedIn(folder: string, files: ReadonlyMap<string, string>): readonly string[] {
-  const places = FOLDERS.map((parent) => `${parent}/${folder}/`)
-  const links = [...files.keys()].filter((path) => places.some((place) => path.startsWith(place)))
+  const directories = FOLDERS.map((parent) => `${parent}/${folder}/`)
+  const links = [...files.keys()].filter((path) =>
+    directories.some((directory) => path.startsWith(directory)),
+  )
   return links.map((path) => path.slice(path.lastIndexOf('/') + 1)).sort()
 }
 
@@ -152,22 +154,22 @@ export function enableUnit(
   files: Map<string, string>,
   specifiers: Specifiers,
 ): void {
-  for (const place of loadUnit(name, files, specifiers)?.installedIn ?? []) {
-    files.set(`${folder}/systemd/system/${place}/${name}`, '')
+  for (const directory of loadUnit(name, files, specifiers)?.installedIn ?? []) {
+    files.set(`${folder}/systemd/system/${directory}/${name}`, '')
   }
 }
 
-function assign(loading: Loading, { section, key, value, path, line }: Assignment): void {
-  const { name, specifiers, settings, warnings } = loading
+function assign(builder: UnitBuilder, { section, key, value, path, line }: Assignment): void {
+  const { name, specifiers, settings, warnings } = builder
   const warn = (problem: string): unknown => warnings.push(`${path}:${line}: ${problem}`)
   if (key === 'Environment') {
-    for (const problem of assignEnvironment(loading, value)) warn(problem)
+    for (const problem of assignEnvironment(builder, value)) warn(problem)
     return
   }
   if (key === 'ExecStart' || key === 'ExecStartPre') {
     const { values, problems } = value === '' ? NONE : parseCommands(value, name, specifiers)
-    const list = key === 'ExecStart' ? 'commands' : 'preparations'
-    loading[list] = value === '' ? [] : [...loading[list], ...values]
+    const list = key === 'ExecStart' ? 'commands' : 'preCommands'
+    builder[list] = value === '' ? [] : [...builder[list], ...values]
     for (const problem of problems) warn(problem)
     return
   }
@@ -175,7 +177,7 @@ function assign(loading: Loading, { section, key, value, path, line }: Assignmen
   const problem =
     resolved === undefined
       ? `Failed to resolve unit specifiers in '${value}', ignoring: Invalid slot`
-      : settingProblem(key, resolved)
+      : validateSetting(key, resolved)
   const setting = `${section}.${key}`
   if (problem !== undefined) warn(problem)
   else settings.set(setting, [...(settings.get(setting) ?? []), resolved ?? ''])
@@ -184,8 +186,8 @@ function assign(loading: Loading, { section, key, value, path, line }: Assignmen
 const NONE = { values: [], problems: [] }
 
 /** Takes the variables of a line; gives what systemd prints of it. */
-function assignEnvironment(loading: Loading, value: string): readonly string[] {
-  const { name, specifiers, environment } = loading
+function assignEnvironment(builder: UnitBuilder, value: string): readonly string[] {
+  const { name, specifiers, environment } = builder
   if (value === '') environment.clear()
   const words = splitWords(value)
   if (words === undefined) return [`Invalid syntax, ignoring: ${value}`]
@@ -202,7 +204,7 @@ function assignEnvironment(loading: Loading, value: string): readonly string[] {
 }
 
 /** Source: systemd 252 (run), core/service.c, service_verify. */
-function refusalOf({ settings, commands }: Loading): string | null {
+function validateService({ settings, commands }: UnitBuilder): string | null {
   const last = (key: string): string => settings.get(`Service.${key}`)?.at(-1) ?? ''
   const type = typeOf(settings, commands)
   const only = 'which is only allowed for Type=oneshot services. Refusing.'
@@ -211,7 +213,7 @@ function refusalOf({ settings, commands }: Loading): string | null {
       return 'Service has no ExecStart=, ExecStop=, or SuccessAction=. Refusing.'
     }
     if (type !== 'oneshot') return `Service has no ExecStart= setting, ${only}`
-    if (isOn(last('RemainAfterExit'))) return null
+    if (isTrue(last('RemainAfterExit'))) return null
     return 'Service has no ExecStart= and no SuccessAction= settings and does not have RemainAfterExit=yes set. Refusing.'
   }
   if (type !== 'oneshot') {
@@ -221,26 +223,26 @@ function refusalOf({ settings, commands }: Loading): string | null {
   return "Service has Restart= set to either always or on-success, which isn't allowed for Type=oneshot services. Refusing."
 }
 
-const isOn = (value: string): boolean => /^(1|y|yes|t|true|on)$/i.test(value)
+const isTrue = (value: string): boolean => /^(1|y|yes|t|true|on)$/i.test(value)
 
-function typeOf(settings: Loading['settings'], commands: Loading['commands']): string {
+function typeOf(settings: UnitBuilder['settings'], commands: UnitBuilder['commands']): string {
   return settings.get('Service.Type')?.at(-1) ?? (commands.length === 0 ? 'oneshot' : 'simple')
 }
 
-function define(
-  { name, settings, environment, commands, preparations, warnings }: Loading,
+function toDefinition(
+  { name, settings, environment, commands, preCommands, warnings }: UnitBuilder,
   files: ReadonlyMap<string, string>,
-  refusal: string | null,
+  loadError: string | null,
 ): UnitDefinition {
   const last = (...keys: readonly string[]): string =>
     keys.map((key) => settings.get(key)?.at(-1)).find((value) => value !== undefined) ?? ''
-  const span = (text: string, otherwise: Micros): Micros => parseSpan(text) ?? otherwise
+  const timeSpan = (text: string, fallback: Micros): Micros => parseTimeSpan(text) ?? fallback
   const list = (key: string): readonly string[] => {
     const values = settings.get(key) ?? []
     return values.flatMap((value) => value.split(/\s+/)).filter((word) => word !== '')
   }
   /** An empty value takes those before it back. */
-  const emptied = (key: string): readonly string[] => {
+  const sinceReset = (key: string): readonly string[] => {
     const values = settings.get(key) ?? []
     return values.slice(values.lastIndexOf('') + 1)
   }
@@ -252,20 +254,20 @@ function define(
     description: last('Unit.Description') || name,
     type,
     commands,
-    preparations,
+    preCommands,
     environment,
-    environmentFiles: emptied('Service.EnvironmentFile'),
-    restart: restartRule(last('Service.Restart')),
-    restartSecUs: span(last('Service.RestartSec'), 100_000),
+    environmentFiles: sinceReset('Service.EnvironmentFile'),
+    restart: parseRestartPolicy(last('Service.Restart')),
+    restartSecUs: timeSpan(last('Service.RestartSec'), 100_000),
     startLimit: {
       burst: Number(last('Unit.StartLimitBurst', 'Service.StartLimitBurst') || 5),
-      intervalUs: span(
+      intervalUs: timeSpan(
         last('Unit.StartLimitIntervalSec', 'Unit.StartLimitInterval', 'Service.StartLimitInterval'),
         10_000_000,
       ),
     },
-    startTimeoutUs: span(timeout, type === 'oneshot' ? NEVER : 90_000_000) || NEVER,
-    remainsAfterExit: isOn(last('Service.RemainAfterExit')),
+    startTimeoutUs: timeSpan(timeout, type === 'oneshot' ? NEVER : 90_000_000) || NEVER,
+    remainsAfterExit: isTrue(last('Service.RemainAfterExit')),
     isQuiet: /^(emerg|alert|crit|err|warning|notice)$/.test(last('Service.LogLevelMax')),
     requires: [...list('Unit.Requires'), ...bindsTo, ...linkedIn(`${name}.requires`, files)],
     bindsTo,
@@ -277,14 +279,14 @@ function define(
       ...list('Install.WantedBy').map((unit) => `${unit}.wants`),
       ...list('Install.RequiredBy').map((unit) => `${unit}.requires`),
     ],
-    kernelConditions: emptied('Unit.ConditionKernelCommandLine'),
+    kernelConditions: sinceReset('Unit.ConditionKernelCommandLine'),
     warnings,
-    refusal,
+    loadError,
   }
 }
 
 /** Departure: `on-abnormal`, `on-abort` and `on-watchdog` count as `on-failure`, `on-success` as `no`. */
-function restartRule(value: string): RestartRule {
+function parseRestartPolicy(value: string): RestartPolicy {
   if (value === 'always') return 'always'
   return value.startsWith('on-') && value !== 'on-success' ? 'on-failure' : 'no'
 }

@@ -26,7 +26,7 @@ export function splitWords(text: string): string[] | undefined {
  * The words with a backslash that means nothing before what follows it; empty when a quote is left
  * open.
  */
-export function oddlyEscaped(text: string): string[] {
+export function wordsWithUnknownEscapes(text: string): string[] {
   // No setting holds the character that marks them.
   const mark: Unescape = (pair, next) =>
     (/[abfnrstv\\"'xuU0-7]/.test(next) ? '' : '\0') + readEscape(pair, next)
@@ -34,16 +34,16 @@ export function oddlyEscaped(text: string): string[] {
   return words.filter((word) => word.includes('\0')).map((word) => word.replaceAll('\0', ''))
 }
 
-function readWords(text: string, read: Unescape, isOpenAllowed: boolean): string[] | undefined {
+function readWords(text: string, read: Unescape, allowsOpenQuote: boolean): string[] | undefined {
   const words: string[] = []
   let word: string | undefined
-  for (const [, double, doubleEnd, single, singleEnd, bare, blanks] of text.matchAll(RUN)) {
-    if (blanks !== undefined) {
+  for (const [, double, doubleEnd, single, singleEnd, bare, whitespace] of text.matchAll(RUN)) {
+    if (whitespace !== undefined) {
       if (word !== undefined) words.push(word)
       word = undefined
       continue
     }
-    if ((doubleEnd === '' || singleEnd === '') && !isOpenAllowed) return undefined
+    if ((doubleEnd === '' || singleEnd === '') && !allowsOpenQuote) return undefined
     word = (word ?? '') + (double ?? single ?? bare ?? '').replace(/\\(.?)/gs, read)
   }
   return word === undefined ? words : [...words, word]
@@ -79,7 +79,7 @@ export function expandWord(word: string, environment: ReadonlyMap<string, string
 }
 
 /** Units of time, longest names first where one begins another. */
-const SPANS: readonly (readonly [RegExp, Micros])[] = [
+const TIME_UNITS: readonly (readonly [RegExp, Micros])[] = [
   [/^(us|usec)$/, 1],
   [/^(ms|msec)$/, 1000],
   [/^(s|sec|seconds?)?$/, seconds(1)],
@@ -90,13 +90,13 @@ const SPANS: readonly (readonly [RegExp, Micros])[] = [
 ]
 
 /** A time span as systemd writes it: "10s", "10", "1min 30s", "infinity"; undefined when it is none. */
-export function parseSpan(text: string): Micros | undefined {
+export function parseTimeSpan(text: string): Micros | undefined {
   const clean = text.trim()
   if (clean === 'infinity') return NEVER
   if (!/^((\d+\.?\d*|\.\d+)\s*[a-z]*\s*)+$/.test(clean)) return undefined
   let total = 0
   for (const [, number, unit = ''] of clean.matchAll(/(\d+\.?\d*|\.\d+)\s*([a-z]*)/g)) {
-    const scale = SPANS.find(([name]) => name.test(unit))?.[1]
+    const scale = TIME_UNITS.find(([name]) => name.test(unit))?.[1]
     if (scale === undefined) return undefined
     total += Math.round(Number(number) * scale)
   }

@@ -84,7 +84,7 @@ const withGoraft =
 
 describe('a sabotaged world breaks', () => {
   test('one-leader-per-term, where the own vote makes a leader', () => {
-    const world = new Sabotaged(withGoraft({ wins: () => true })).at(20, apart)
+    const world = new Sabotaged(withGoraft({ winsElection: () => true })).at(20, apart)
 
     const violation = world.firstOf('one-leader-per-term')
 
@@ -95,7 +95,7 @@ describe('a sabotaged world breaks', () => {
   })
 
   test('logs-match, where two leaders of one term are written to', () => {
-    const world = new Sabotaged(withGoraft({ wins: () => true }))
+    const world = new Sabotaged(withGoraft({ winsElection: () => true }))
       .at(20, apart)
       .at(25, put('m2', 'red'), put('m3', 'blue'))
 
@@ -111,7 +111,7 @@ describe('a sabotaged world breaks', () => {
   test('committed-entries-stay, where a short log may lead and a follower takes all it is sent', () => {
     const rules = withGoraft({
       mayGrantVote: () => true,
-      fits: ({ prevLogIndex, lastIndex }) => prevLogIndex <= lastIndex,
+      logMatches: ({ prevLogIndex, lastIndex }) => prevLogIndex <= lastIndex,
     })
     const world = new Sabotaged(rules)
       .at(20, { kind: 'partition', groups: [['m3'], ['m1', 'm2']] })

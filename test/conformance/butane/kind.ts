@@ -67,12 +67,12 @@ function playVerification({ dropin, messages, unitRefused }: VerifyCase): string
   if (unit === undefined) return `${UNIT} is not shipped`
   const printed = unit.warnings.map((line) => line.replace(DROP_IN, '20-test.conf'))
   const refusal =
-    unit.refusal === null
+    unit.loadError === null
       ? []
-      : [`${UNIT}: ${unit.refusal}`, `Unit ${UNIT} has a bad unit file setting.`]
+      : [`${UNIT}: ${unit.loadError}`, `Unit ${UNIT} has a bad unit file setting.`]
   return (
     differ('messages', [...printed, ...refusal], messages) ??
-    differ('refused', unit.refusal !== null, unitRefused)
+    differ('refused', unit.loadError !== null, unitRefused)
   )
 }
 

@@ -45,7 +45,7 @@ describe('mayGrantVote (spec section 5, vote handling 4 and 5)', () => {
 })
 
 describe('fits (spec section 13, S9)', () => {
-  const place = {
+  const position = {
     prevLogIndex: 4,
     prevLogTerm: 1,
     commitIndex: 3,
@@ -55,31 +55,33 @@ describe('fits (spec section 13, S9)', () => {
   }
 
   test('an append may cut behind the committed part where the terms agree', () => {
-    expect(rules.fits(place)).toBe(true)
-    expect(rules.fits({ ...place, prevLogIndex: 3 })).toBe(true)
-    expect(rules.fits({ ...place, prevLogIndex: 6 })).toBe(true)
+    expect(rules.logMatches(position)).toBe(true)
+    expect(rules.logMatches({ ...position, prevLogIndex: 3 })).toBe(true)
+    expect(rules.logMatches({ ...position, prevLogIndex: 6 })).toBe(true)
   })
 
   test('it is refused below the commit index, beyond the end, and where the terms differ', () => {
-    expect(rules.fits({ ...place, prevLogIndex: 2 })).toBe(false)
-    expect(rules.fits({ ...place, prevLogIndex: 7, ownTerm: -1 })).toBe(false)
-    expect(rules.fits({ ...place, ownTerm: 2 })).toBe(false)
+    expect(rules.logMatches({ ...position, prevLogIndex: 2 })).toBe(false)
+    expect(rules.logMatches({ ...position, prevLogIndex: 7, ownTerm: -1 })).toBe(false)
+    expect(rules.logMatches({ ...position, ownTerm: 2 })).toBe(false)
   })
 
   test('at the start of the log no term is looked at', () => {
-    const atStart = { ...place, prevLogIndex: 3, startIndex: 3, prevLogTerm: 9 }
+    const atStart = { ...position, prevLogIndex: 3, startIndex: 3, prevLogTerm: 9 }
 
-    expect(rules.fits(atStart)).toBe(true)
+    expect(rules.logMatches(atStart)).toBe(true)
   })
 })
 
 describe('committable (spec section 5, leader)', () => {
   test('the quorum-th largest index counts once enough are synced', () => {
-    const count = { heldIndexes: [9, 4, 7], syncedCount: 2, quorum: 2 }
+    const count = { matchIndexes: [9, 4, 7], syncedCount: 2, quorum: 2 }
 
-    expect(rules.committable(count)).toBe(7)
-    expect(rules.committable({ ...count, syncedCount: 1 })).toBe(0)
-    expect(rules.committable({ heldIndexes: [9, 9, 7, 7, 3], syncedCount: 3, quorum: 3 })).toBe(7)
+    expect(rules.committableIndex(count)).toBe(7)
+    expect(rules.committableIndex({ ...count, syncedCount: 1 })).toBe(0)
+    expect(
+      rules.committableIndex({ matchIndexes: [9, 9, 7, 7, 3], syncedCount: 3, quorum: 3 }),
+    ).toBe(7)
   })
 })
 
@@ -93,17 +95,21 @@ describe('stepBack (spec section 5, leader)', () => {
   }
 
   test('a peer that committed further is taken at its word', () => {
-    expect(rules.stepBack({ ...rejection, replyCommitIndex: 12 })).toBe(12)
+    expect(rules.prevIndexAfterRejection({ ...rejection, replyCommitIndex: 12 })).toBe(12)
   })
 
   test('otherwise one step back, or to the end of a shorter log', () => {
-    expect(rules.stepBack(rejection)).toBe(8)
-    expect(rules.stepBack({ ...rejection, replyIndex: 4 })).toBe(4)
-    expect(rules.stepBack({ ...rejection, prevLogIndex: 0, replyCommitIndex: -1 })).toBe(0)
+    expect(rules.prevIndexAfterRejection(rejection)).toBe(8)
+    expect(rules.prevIndexAfterRejection({ ...rejection, replyIndex: 4 })).toBe(4)
+    expect(
+      rules.prevIndexAfterRejection({ ...rejection, prevLogIndex: 0, replyCommitIndex: -1 }),
+    ).toBe(0)
   })
 
   test('a higher term changes nothing: the leader is about to step down', () => {
-    expect(rules.stepBack({ ...rejection, replyTerm: 3, replyCommitIndex: 12 })).toBe(9)
+    expect(
+      rules.prevIndexAfterRejection({ ...rejection, replyTerm: 3, replyCommitIndex: 12 }),
+    ).toBe(9)
   })
 })
 
@@ -112,5 +118,9 @@ test('a member campaigns with at least one entry (spec section 5, follower)', ()
 })
 
 test('exactly a quorum of votes makes a leader (spec section 5, candidate)', () => {
-  expect([rules.wins(1, 2), rules.wins(2, 2), rules.wins(3, 2)]).toEqual([false, true, false])
+  expect([rules.winsElection(1, 2), rules.winsElection(2, 2), rules.winsElection(3, 2)]).toEqual([
+    false,
+    true,
+    false,
+  ])
 })

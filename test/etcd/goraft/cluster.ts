@@ -26,7 +26,7 @@ const ELECTION_US = 200_000
 const LATENCY_US = 300
 /** A dial that nobody answers, and the little time around it. */
 export const DIAL_US = 50_900
-const ANSWER_TIMEOUT_US = 350_000
+const RESPONSE_TIMEOUT_US = 350_000
 
 /** A command of the tests; joins and removals name a member. */
 export interface TestCommand extends Command {
@@ -59,7 +59,7 @@ export function feed(raft: GoRaft, input: RaftInput, nowUs = 0): Effect[] {
 }
 
 /** Joins of all members, committed: what a cluster looks like after its members joined. */
-export function foundingLog(names: readonly string[]): LogEntry[] {
+export function bootstrapLog(names: readonly string[]): LogEntry[] {
   return names.map((name, position) => ({
     index: position + 1,
     term: 0,
@@ -69,18 +69,18 @@ export function foundingLog(names: readonly string[]): LogEntry[] {
 
 /** A member with all others as peers and their joins in its log, started at time 0. */
 export function memberOf(name: string, names: readonly string[]): GoRaft {
-  return startMember(settings(name), foundingLog(names))
+  return startMember(settings(name), bootstrapLog(names))
 }
 
 function startMember(options: RaftSettings, entries: readonly LogEntry[]): GoRaft {
   const commitIndex = entries.length
-  const raft = restoreRaft(options, { ...EMPTY_RECORDS, entries, commitIndex })
+  const raft = restoreRaft(options, { ...EMPTY_DISK, entries, commitIndex })
   applyAll(raft, 0, () => {})
   feed(raft, { kind: 'start' })
   return raft
 }
 
-export const EMPTY_RECORDS = {
+export const EMPTY_DISK = {
   entries: [] as readonly LogEntry[],
   startIndex: 0,
   startTerm: 0,
@@ -99,7 +99,11 @@ export function applyAll(raft: GoRaft, nowUs: number, seen: (entry: LogEntry) =>
 }
 
 /** A message, outcome or timer on its way. */
-export type Flight = { readonly to: string; readonly dueUs: number; readonly sequence: number } & (
+export type Delivery = {
+  readonly to: string
+  readonly dueUs: number
+  readonly sequence: number
+} & (
   | {
       readonly kind: 'append-request'
       readonly from: string
@@ -123,7 +127,7 @@ export type Flight = { readonly to: string; readonly dueUs: number; readonly seq
 )
 
 /** Adds the fields that every flight has. */
-type Bare<T> = T extends Flight ? Omit<T, 'dueUs' | 'sequence'> : never
+type Unscheduled<T> = T extends Delivery ? Omit<T, 'dueUs' | 'sequence'> : never
 
 /** A few members, a pool of messages and a clock. Timers fire only in `run`. */
 export class Cluster {
@@ -133,21 +137,21 @@ export class Cluster {
     []
   /** Names that led, by term. */
   readonly leaders = new Map<number, Set<string>>()
-  readonly cut = new Set<string>()
+  readonly isolated = new Set<string>()
   /** Sees every input: a clone from before it, and the member after it. */
   watch?: (before: GoRaft, input: RaftInput, after: GoRaft) => void
-  flights: Flight[] = []
+  deliveries: Delivery[] = []
   nowUs = 0
   private readonly tickers = new Map<string, number>()
   private readonly elections = new Map<string, number>()
-  private readonly asked = new Map<number, Flight>()
+  private readonly openRequests = new Map<number, Delivery>()
   private readonly seed: number
   private sequence = 0
   private draws = 0
 
   constructor(names: readonly string[], seed: number, rules = REAL_GORAFT_RULES) {
     this.seed = seed
-    const entries = foundingLog(names)
+    const entries = bootstrapLog(names)
     for (const name of names) this.add(startMember({ ...settings(name), rules }, entries))
   }
 
@@ -174,56 +178,64 @@ export class Cluster {
 
   /** Isolates members: nothing leaves or reaches them any more. */
   isolate(...names: string[]): void {
-    for (const name of names) this.cut.add(name)
+    for (const name of names) this.isolated.add(name)
   }
 
   heal(): void {
-    this.cut.clear()
+    this.isolated.clear()
   }
 
   /** Hands one flight in, whatever its time. */
-  deliver(flight: Flight): void {
-    this.flights = this.flights.filter((other) => other !== flight)
-    switch (flight.kind) {
+  deliver(delivery: Delivery): void {
+    this.deliveries = this.deliveries.filter((other) => other !== delivery)
+    switch (delivery.kind) {
       case 'append-request':
       case 'vote-request': {
-        this.asked.set(flight.sequence, flight)
-        const { kind, message } = flight
+        this.openRequests.set(delivery.sequence, delivery)
+        const { kind, message } = delivery
         if (kind === 'append-request') {
-          this.input(flight.to, {
+          this.input(delivery.to, {
             kind,
-            ticket: flight.sequence,
+            requestId: delivery.sequence,
             message: message as AppendRequest,
           })
         } else {
-          this.input(flight.to, { kind, ticket: flight.sequence, message: message as VoteRequest })
+          this.input(delivery.to, {
+            kind,
+            requestId: delivery.sequence,
+            message: message as VoteRequest,
+          })
         }
         break
       }
       case 'append-failed':
-        this.input(flight.to, { kind: flight.kind, peer: flight.from, attempt: flight.attempt })
+        this.input(delivery.to, {
+          kind: delivery.kind,
+          peer: delivery.from,
+          attempt: delivery.attempt,
+        })
         break
       case 'append-reply': {
-        const { kind, from: peer, attempt, reply } = flight
-        this.input(flight.to, { kind, peer, attempt, reply })
+        const { kind, from: peer, attempt, reply } = delivery
+        this.input(delivery.to, { kind, peer, attempt, reply })
         break
       }
       case 'vote-reply': {
-        const { kind, from: peer, term, reply } = flight
-        this.input(flight.to, { kind, peer, term, reply })
+        const { kind, from: peer, term, reply } = delivery
+        this.input(delivery.to, { kind, peer, term, reply })
         break
       }
     }
   }
 
   /** Loses one flight; whoever waits for an answer to an append is told at once. */
-  lose(flight: Flight): void {
-    this.flights = this.flights.filter((other) => other !== flight)
-    if (flight.kind === 'append-request') {
-      const { attempt, from, to } = flight
+  lose(delivery: Delivery): void {
+    this.deliveries = this.deliveries.filter((other) => other !== delivery)
+    if (delivery.kind === 'append-request') {
+      const { attempt, from, to } = delivery
       this.input(from, { kind: 'append-failed', peer: to, attempt })
-    } else if (flight.kind === 'append-reply') {
-      const { attempt, from, to } = flight
+    } else if (delivery.kind === 'append-reply') {
+      const { attempt, from, to } = delivery
       this.input(to, { kind: 'append-failed', peer: from, attempt })
     }
   }
@@ -252,7 +264,7 @@ export class Cluster {
     const offer = (atUs: number, go: () => void) => {
       if (best === undefined || atUs < best.atUs) best = { atUs, go }
     }
-    for (const flight of this.flights) offer(flight.dueUs, () => this.deliver(flight))
+    for (const delivery of this.deliveries) offer(delivery.dueUs, () => this.deliver(delivery))
     for (const [name, atUs] of this.elections) {
       offer(atUs, () => {
         this.elections.delete(name)
@@ -271,26 +283,26 @@ export class Cluster {
 
   private settle(name: string): void {
     const raft = this.member(name)
-    for (const effect of takeEffects(raft)) this.carryOut(name, effect)
+    for (const effect of takeEffects(raft)) this.execute(name, effect)
     applyAll(raft, this.nowUs, (entry) => {
       this.applied.get(name)?.push(entry)
-      for (const effect of takeEffects(raft)) this.carryOut(name, effect)
+      for (const effect of takeEffects(raft)) this.execute(name, effect)
     })
   }
 
-  private carryOut(name: string, effect: Effect): void {
+  private execute(name: string, effect: Effect): void {
     this.effects.push({ member: name, atUs: this.nowUs, effect })
-    if (effect.kind === 'state-changed' && effect.to === 'leader') this.noteLeader(name)
+    if (effect.kind === 'state-changed' && effect.to === 'leader') this.recordLeader(name)
     if (effect.kind === 'arm-election') this.armElection(name)
     if (effect.kind === 'disarm-election') this.elections.delete(name)
     if (effect.kind === 'start-heartbeat') {
       this.tickers.set(`${name}>${effect.peer}`, this.nowUs + HEARTBEAT_US)
     }
     if (effect.kind === 'stop-heartbeat') this.tickers.delete(`${name}>${effect.peer}`)
-    this.carry(name, effect)
+    this.transmit(name, effect)
   }
 
-  private carry(name: string, effect: Effect): void {
+  private transmit(name: string, effect: Effect): void {
     if (effect.kind === 'send-append') {
       const { peer: to, attempt, message } = effect
       if (this.reaches(name, to))
@@ -304,14 +316,14 @@ export class Cluster {
   }
 
   private reply(name: string, effect: Effect & { kind: 'reply-append' | 'reply-vote' }): void {
-    const request = this.asked.get(effect.ticket)
-    this.asked.delete(effect.ticket)
+    const request = this.openRequests.get(effect.requestId)
+    this.openRequests.delete(effect.requestId)
     const reached = request !== undefined && this.reaches(name, request.from)
     if (request?.kind === 'append-request' && effect.kind === 'reply-append') {
       const { attempt, from: to } = request
       if (reached) {
         this.send({ kind: 'append-reply', from: name, to, attempt, reply: effect.message })
-      } else this.send({ kind: 'append-failed', from: name, to, attempt }, ANSWER_TIMEOUT_US)
+      } else this.send({ kind: 'append-failed', from: name, to, attempt }, RESPONSE_TIMEOUT_US)
     }
     if (request?.kind === 'vote-request' && effect.kind === 'reply-vote' && reached) {
       const { from: to } = request
@@ -320,17 +332,17 @@ export class Cluster {
     }
   }
 
-  private send(flight: Bare<Flight>, delayUs = LATENCY_US): void {
+  private send(delivery: Unscheduled<Delivery>, delayUs = LATENCY_US): void {
     this.sequence += 1
-    const stamped = { ...flight, dueUs: this.nowUs + delayUs, sequence: this.sequence }
-    this.flights.push(stamped as Flight)
+    const scheduled = { ...delivery, dueUs: this.nowUs + delayUs, sequence: this.sequence }
+    this.deliveries.push(scheduled as Delivery)
   }
 
   private reaches(from: string, to: string): boolean {
-    return !this.cut.has(from) && !this.cut.has(to) && this.members.has(to)
+    return !this.isolated.has(from) && !this.isolated.has(to) && this.members.has(to)
   }
 
-  private noteLeader(name: string): void {
+  private recordLeader(name: string): void {
     const { term } = this.member(name)
     const names = this.leaders.get(term) ?? new Set()
     this.leaders.set(term, names.add(name))

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest'
-import { snapshotDue, takeSnapshot } from '../../../src/etcd/goraft/compaction.ts'
+import { isSnapshotDue, takeSnapshot } from '../../../src/etcd/goraft/compaction.ts'
 import { entriesAfter } from '../../../src/etcd/goraft/log.ts'
 import { createRaft, restoreRaft } from '../../../src/etcd/goraft/raft.ts'
-import { applyAll, command, EMPTY_RECORDS, feed, memberOf, settings } from './cluster.ts'
+import { applyAll, command, EMPTY_DISK, feed, memberOf, settings } from './cluster.ts'
 
 function leaderWith(commandCount: number) {
   const raft = memberOf('m1', ['m1'])
   feed(raft, { kind: 'election-due' })
   for (let count = 0; count < commandCount; count += 1) {
-    feed(raft, { kind: 'propose', command: command('a'), ticket: 0 })
+    feed(raft, { kind: 'propose', command: command('a'), requestId: 0 })
   }
   applyAll(raft, 0, () => {})
   return raft
@@ -17,9 +17,9 @@ function leaderWith(commandCount: number) {
 test('a snapshot is due when more than the threshold was committed since the last', () => {
   const raft = leaderWith(99)
 
-  expect([snapshotDue(raft, 99), snapshotDue(raft, 100)]).toEqual([true, false])
+  expect([isSnapshotDue(raft, 99), isSnapshotDue(raft, 100)]).toEqual([true, false])
   takeSnapshot(raft)
-  expect(snapshotDue(raft, 0)).toBe(false)
+  expect(isSnapshotDue(raft, 0)).toBe(false)
 })
 
 test('a snapshot keeps the last 200 entries (spec section 9)', () => {
@@ -44,7 +44,7 @@ test('a peer that needs what was compacted is offered the snapshot', () => {
   const raft = leaderWith(1000)
   takeSnapshot(raft)
   const joined = command('etcd:join', 'm2')
-  feed(raft, { kind: 'propose', command: joined, ticket: 0 })
+  feed(raft, { kind: 'propose', command: joined, requestId: 0 })
   applyAll(raft, 0, () => {})
 
   const effects = feed(raft, { kind: 'heartbeat-due', peer: 'm2' })
@@ -54,12 +54,12 @@ test('a peer that needs what was compacted is offered the snapshot', () => {
 
 test('after a restart from a snapshot only what follows it is applied again', () => {
   const former = leaderWith(300)
-  const mark = takeSnapshot(former)
-  const entries = entriesAfter(former.log, mark?.startIndex ?? 0, 1000)
-  feed(former, { kind: 'propose', command: command('b'), ticket: 0 })
+  const snapshot = takeSnapshot(former)
+  const entries = entriesAfter(former.log, snapshot?.startIndex ?? 0, 1000)
+  feed(former, { kind: 'propose', command: command('b'), requestId: 0 })
 
   const raft = restoreRaft(settings('m1'), {
-    ...EMPTY_RECORDS,
+    ...EMPTY_DISK,
     entries: [...entries, { index: 303, term: 1, command: command('b') }],
     startIndex: 102,
     startTerm: 1,
@@ -75,11 +75,11 @@ test('after a restart from a snapshot only what follows it is applied again', ()
 test('a snapshot that takes the place of entries leaves nobody waiting for them', () => {
   const raft = memberOf('m1', ['m1', 'm2', 'm3'])
   feed(raft, { kind: 'election-due' })
-  raft.tickets.push({ index: 3, ticket: 7 }, { index: 9, ticket: 8 })
+  raft.proposals.push({ index: 3, requestId: 7 }, { index: 9, requestId: 8 })
   raft.state = 'snapshotting'
 
   const message = { leaderName: 'm2', lastIndex: 5, lastTerm: 2, members: [], state: {} }
-  feed(raft, { kind: 'snapshot-recovery', ticket: 1, message })
+  feed(raft, { kind: 'snapshot-recovery', requestId: 1, message })
 
-  expect(raft.tickets).toEqual([{ index: 9, ticket: 8 }])
+  expect(raft.proposals).toEqual([{ index: 9, requestId: 8 }])
 })

@@ -9,15 +9,15 @@ const ARM = { kind: 'arm-election' } as const
 
 function voteRequest(candidateName: string, term: number, lastLogIndex = 3, lastLogTerm = 0) {
   const message = { term, lastLogIndex, lastLogTerm, candidateName }
-  return { kind: 'vote-request', ticket: 7, message } as const
+  return { kind: 'vote-request', requestId: 7, message } as const
 }
 
 function voteReply(peer: string, term: number, voteGranted: boolean, replyTerm = term) {
   return { kind: 'vote-reply', peer, term, reply: { term: replyTerm, voteGranted } } as const
 }
 
-function answer(term: number, voteGranted: boolean) {
-  return { kind: 'reply-vote', ticket: 7, message: { term, voteGranted } } as const
+function response(term: number, voteGranted: boolean) {
+  return { kind: 'reply-vote', requestId: 7, message: { term, voteGranted } } as const
 }
 
 describe('the election timer (spec section 5, follower and candidate)', () => {
@@ -116,7 +116,7 @@ describe('answers to a candidate', () => {
     feed(raft, { kind: 'election-due' })
 
     expect(feed(raft, voteReply('m3', 1, false, REMOVED_TERM))).toEqual([
-      { kind: 'removed-by-vote-answer', peer: 'm3' },
+      { kind: 'removed-by-vote-reply', peer: 'm3' },
       { kind: 'state-changed', from: 'candidate', to: 'follower' },
       { kind: 'term-started', term: REMOVED_TERM },
       ARM,
@@ -130,7 +130,7 @@ describe('vote requests (spec section 5, vote handling in this order)', () => {
   test('1: an unknown candidate is denied with term 2^64-1, even with a higher term', () => {
     const raft = memberOf('m1', THREE)
 
-    expect(feed(raft, voteRequest('m9', 4))).toEqual([answer(REMOVED_TERM, false)])
+    expect(feed(raft, voteRequest('m9', 4))).toEqual([response(REMOVED_TERM, false)])
     expect(raft.term).toBe(0)
   })
 
@@ -139,7 +139,7 @@ describe('vote requests (spec section 5, vote handling in this order)', () => {
     feed(raft, { kind: 'election-due' })
     feed(raft, { kind: 'election-due' })
 
-    expect(feed(raft, voteRequest('m2', 1))).toEqual([answer(2, false)])
+    expect(feed(raft, voteRequest('m2', 1))).toEqual([response(2, false)])
   })
 
   test('3: a leader steps down before a higher term even if it then denies the vote', () => {
@@ -154,7 +154,7 @@ describe('vote requests (spec section 5, vote handling in this order)', () => {
       { kind: 'term-started', term: 2 },
       { kind: 'leader-changed', from: 'm1', to: '' },
       ARM,
-      answer(2, false),
+      response(2, false),
     ])
   })
 
@@ -167,9 +167,9 @@ describe('vote requests (spec section 5, vote handling in this order)', () => {
       { kind: 'leader-changed', from: 'm3', to: '' },
       { kind: 'voted', term: 1, candidate: 'm2' },
       ARM,
-      answer(1, true),
+      response(1, true),
     ])
-    expect(feed(raft, voteRequest('m3', 1))).toEqual([answer(1, false)])
+    expect(feed(raft, voteRequest('m3', 1))).toEqual([response(1, false)])
   })
 
   test('5: a shorter log is denied, and the timer of the follower runs on', () => {
@@ -177,13 +177,13 @@ describe('vote requests (spec section 5, vote handling in this order)', () => {
 
     expect(feed(raft, voteRequest('m2', 1, 2))).toEqual([
       { kind: 'term-started', term: 1 },
-      answer(1, false),
+      response(1, false),
     ])
   })
 
   test('a member that does not run answers with a failure', () => {
     const raft = createRaft(settings('m1'))
 
-    expect(feed(raft, voteRequest('m2', 1))).toEqual([{ kind: 'reply-stopped', ticket: 7 }])
+    expect(feed(raft, voteRequest('m2', 1))).toEqual([{ kind: 'reply-stopped', requestId: 7 }])
   })
 })

@@ -15,14 +15,17 @@ function entries(first: number, last: number, term: number): LogEntry[] {
   return list
 }
 
-interface Place {
+interface AppendOptions {
   readonly prev: number
   readonly prevTerm?: number
   readonly commit?: number
   readonly entries?: readonly LogEntry[]
 }
 
-function append(term: number, { prev, prevTerm = 0, commit = 0, entries = NO_ENTRIES }: Place) {
+function append(
+  term: number,
+  { prev, prevTerm = 0, commit = 0, entries = NO_ENTRIES }: AppendOptions,
+) {
   const message = {
     term,
     prevLogIndex: prev,
@@ -31,19 +34,19 @@ function append(term: number, { prev, prevTerm = 0, commit = 0, entries = NO_ENT
     leaderName: 'm2',
     entries,
   }
-  return { kind: 'append-request', ticket: 8, message } as const
+  return { kind: 'append-request', requestId: 8, message } as const
 }
 
-function answer(term: number, index: number, commitIndex: number, success: boolean) {
+function response(term: number, index: number, commitIndex: number, success: boolean) {
   const message = { term, index, commitIndex, success }
-  return { kind: 'reply-append', ticket: 8, message } as const
+  return { kind: 'reply-append', requestId: 8, message } as const
 }
 
 describe('appends (spec section 5, follower; section 13, S9)', () => {
   test('the leader of the equal term is taken over without an observation', () => {
     const raft = memberOf('m1', THREE)
 
-    expect(feed(raft, append(0, { prev: 3 }))).toEqual([ARM, answer(0, 3, 3, true)])
+    expect(feed(raft, append(0, { prev: 3 }))).toEqual([ARM, response(0, 3, 3, true)])
     expect(raft.leader).toBe('m2')
   })
 
@@ -54,7 +57,7 @@ describe('appends (spec section 5, follower; section 13, S9)', () => {
       { kind: 'term-started', term: 4 },
       { kind: 'leader-changed', from: '', to: 'm2' },
       ARM,
-      answer(4, 3, 3, true),
+      response(4, 3, 3, true),
     ])
   })
 
@@ -65,7 +68,7 @@ describe('appends (spec section 5, follower; section 13, S9)', () => {
     expect(feed(raft, append(1, { prev: 3 }))).toEqual([
       { kind: 'state-changed', from: 'candidate', to: 'follower' },
       ARM,
-      answer(1, 3, 3, true),
+      response(1, 3, 3, true),
     ])
   })
 
@@ -73,9 +76,9 @@ describe('appends (spec section 5, follower; section 13, S9)', () => {
     const raft = memberOf('m1', THREE)
     feed(raft, append(2, { prev: 3 }))
 
-    expect(feed(raft, append(1, { prev: 3 }))).toEqual([answer(2, 3, 3, false)])
-    expect(feed(raft, append(2, { prev: 9 }))).toEqual([ARM, answer(2, 3, 3, false)])
-    expect(feed(raft, append(2, { prev: 2 }))).toEqual([ARM, answer(2, 3, 3, false)])
+    expect(feed(raft, append(1, { prev: 3 }))).toEqual([response(2, 3, 3, false)])
+    expect(feed(raft, append(2, { prev: 9 }))).toEqual([ARM, response(2, 3, 3, false)])
+    expect(feed(raft, append(2, { prev: 2 }))).toEqual([ARM, response(2, 3, 3, false)])
   })
 
   test('entries are taken over as they are, and commit reaches at most the own end', () => {
@@ -85,7 +88,7 @@ describe('appends (spec section 5, follower; section 13, S9)', () => {
     expect(feed(raft, append(0, { prev: 3, commit: 9, entries: added }))).toEqual([
       ARM,
       { kind: 'appended', entries: added },
-      answer(0, 6, 6, true),
+      response(0, 6, 6, true),
     ])
   })
 
@@ -98,7 +101,7 @@ describe('appends (spec section 5, follower; section 13, S9)', () => {
       ARM,
       { kind: 'truncated', from: 5 },
       { kind: 'appended', entries: added.slice(1, 2) },
-      answer(0, 5, 3, true),
+      response(0, 5, 3, true),
     ])
   })
 
@@ -111,18 +114,18 @@ describe('appends (spec section 5, follower; section 13, S9)', () => {
       term: 1,
       reply: { term: 1, voteGranted: true },
     })
-    feed(raft, { kind: 'propose', command: command('a'), ticket: 21 })
-    feed(raft, { kind: 'propose', command: command('b'), ticket: 22 })
+    feed(raft, { kind: 'propose', command: command('a'), requestId: 21 })
+    feed(raft, { kind: 'propose', command: command('b'), requestId: 22 })
 
     const effects = feed(raft, append(2, { prev: 3, entries: entries(4, 4, 2) }))
 
     expect(effects.slice(-6)).toEqual([
       ARM,
       { kind: 'truncated', from: 4 },
-      { kind: 'proposal-lost', ticket: 21 },
-      { kind: 'proposal-lost', ticket: 22 },
+      { kind: 'proposal-lost', requestId: 21 },
+      { kind: 'proposal-lost', requestId: 22 },
       { kind: 'appended', entries: entries(4, 4, 2) },
-      answer(2, 4, 3, true),
+      response(2, 4, 3, true),
     ])
   })
 
@@ -137,21 +140,21 @@ describe('appends (spec section 5, follower; section 13, S9)', () => {
     })
 
     expect(feed(raft, append(1, { prev: 3 }))).toEqual([
-      { kind: 'panic', claim: 'leader.elected.at.same.term.1' },
+      { kind: 'panic', message: 'leader.elected.at.same.term.1' },
     ])
     expect(raft.state).toBe('stopped')
   })
 
   test('an idle heartbeat is answered with the very same object', () => {
     const raft = memberOf('m1', THREE)
-    const answers = [1, 2].map(() => {
+    const responses = [1, 2].map(() => {
       step(raft, append(0, { prev: 3 }), 0)
       takeEffect(raft)
       const effect = takeEffect(raft)
       return effect?.kind === 'reply-append' ? effect.message : undefined
     })
 
-    expect(answers[0]).toBe(answers[1])
+    expect(responses[0]).toBe(responses[1])
   })
 })
 

@@ -6,7 +6,7 @@ import {
   createRaft,
   type GoRaft,
   nextCommitted,
-  takeTicket,
+  takeProposal,
 } from '../../../src/etcd/goraft/raft.ts'
 import { applyAll, command, DIAL_US, feed, HEARTBEAT_US, memberOf, settings } from './cluster.ts'
 
@@ -28,8 +28,8 @@ function sent(effects: readonly Effect[]): { attempt: number; message: AppendReq
   return effect
 }
 
-function reply(raft: GoRaft, peer: string, attempt: number, answer: Partial<AppendReply>) {
-  const full = { term: 1, index: 4, commitIndex: 3, success: true, ...answer }
+function reply(raft: GoRaft, peer: string, attempt: number, overrides: Partial<AppendReply>) {
+  const full = { term: 1, index: 4, commitIndex: 3, success: true, ...overrides }
   return feed(raft, { kind: 'append-reply', peer, attempt, reply: full })
 }
 
@@ -40,7 +40,7 @@ describe('founding (spec section 2, BOOTSTRAP)', () => {
     const raft = createRaft(settings('m1'))
     feed(raft, { kind: 'start' })
 
-    const effects = feed(raft, { kind: 'lead-alone', command: join, ticket: 5 })
+    const effects = feed(raft, { kind: 'bootstrap', command: join, requestId: 5 })
 
     expect(effects).toEqual([
       { kind: 'state-changed', from: 'follower', to: 'leader' },
@@ -55,8 +55,8 @@ describe('founding (spec section 2, BOOTSTRAP)', () => {
   test('with a log it is refused', () => {
     const raft = memberOf('m1', ['m1'])
 
-    expect(feed(raft, { kind: 'lead-alone', command: join, ticket: 5 })).toEqual([
-      { kind: 'proposal-refused', ticket: 5 },
+    expect(feed(raft, { kind: 'bootstrap', command: join, requestId: 5 })).toEqual([
+      { kind: 'proposal-rejected', requestId: 5 },
     ])
   })
 })
@@ -65,19 +65,19 @@ describe('proposals (spec section 5, leader)', () => {
   test('followers refuse them', () => {
     const raft = memberOf('m1', THREE)
 
-    expect(feed(raft, { kind: 'propose', command: command('a'), ticket: 5 })).toEqual([
-      { kind: 'proposal-refused', ticket: 5 },
+    expect(feed(raft, { kind: 'propose', command: command('a'), requestId: 5 })).toEqual([
+      { kind: 'proposal-rejected', requestId: 5 },
     ])
   })
 
   test('a lone leader commits at once; entries are applied one at a time (S12)', () => {
     const raft = createRaft(settings('m1'))
     feed(raft, { kind: 'start' })
-    feed(raft, { kind: 'lead-alone', command: command('etcd:join', 'm1'), ticket: 5 })
+    feed(raft, { kind: 'bootstrap', command: command('etcd:join', 'm1'), requestId: 5 })
 
     const applied = []
     for (let entry = nextCommitted(raft); entry; entry = nextCommitted(raft)) {
-      applied.push([entry.index, raft.commitIndex, takeTicket(raft, entry.index)])
+      applied.push([entry.index, raft.commitIndex, takeProposal(raft, entry.index)])
     }
 
     expect(applied).toEqual([
@@ -88,7 +88,7 @@ describe('proposals (spec section 5, leader)', () => {
 
   test('they leave with the next tick only', () => {
     const raft = leader()
-    const effects = feed(raft, { kind: 'propose', command: command('a'), ticket: 5 })
+    const effects = feed(raft, { kind: 'propose', command: command('a'), requestId: 5 })
 
     expect(effects.map((effect) => effect.kind)).toEqual(['appended'])
     expect(sent(tick(raft, 'm2')).message.entries.map((entry) => entry.index)).toEqual([4, 5])
@@ -129,7 +129,7 @@ describe('appends', () => {
     const raft = leader()
     const entry = sent(tick(raft, 'm2'))
     reply(raft, 'm2', entry.attempt, { success: false })
-    feed(raft, { kind: 'propose', command: command('a'), ticket: 0 })
+    feed(raft, { kind: 'propose', command: command('a'), requestId: 0 })
 
     expect(raft.commitTarget).toBe(3)
   })
@@ -197,14 +197,14 @@ describe('appends', () => {
     reply(raft, 'm2', attempt, { success: false, index: 40, commitIndex: 40 })
 
     expect(tick(raft, 'm2')).toEqual([
-      { kind: 'panic', claim: 'raft: Index is beyond end of log: 4 40' },
+      { kind: 'panic', message: 'raft: Index is beyond end of log: 4 40' },
     ])
   })
 
   test('at most 2000 entries a request, but the whole log from its very start', () => {
     const raft = leader()
     for (let count = 0; count < 2500; count += 1) {
-      feed(raft, { kind: 'propose', command: command('a'), ticket: 0 })
+      feed(raft, { kind: 'propose', command: command('a'), requestId: 0 })
     }
     const limited = sent(tick(raft, 'm2'))
     reply(raft, 'm2', limited.attempt, { success: false, index: 0, commitIndex: 0 })

@@ -29,12 +29,12 @@ function contents(log: RaftLog) {
   return { startIndex, startTerm, lastIndex, lastTerm, entries }
 }
 
-type Deed =
+type Operation =
   | { readonly kind: 'append'; readonly count: number }
   | { readonly kind: 'truncate' | 'compact'; readonly part: number }
   | { readonly kind: 'fork' }
 
-const deeds = fc.array(
+const operations = fc.array(
   fc.oneof(
     fc.record({ kind: fc.constant('append' as const), count: fc.integer({ min: 1, max: 300 }) }),
     fc.record({
@@ -60,15 +60,15 @@ function plainContents(plain: Plain) {
   return { startIndex, startTerm, lastIndex, lastTerm: last?.term ?? startTerm, entries }
 }
 
-function perform(log: RaftLog, plain: Plain, deed: Deed, term: number): void {
-  if (deed.kind === 'append') {
+function perform(log: RaftLog, plain: Plain, operation: Operation, term: number): void {
+  if (operation.kind === 'append') {
     const before = log.lastIndex
-    fill(log, deed.count, term)
-    plain.entries.push(...entriesAfter(log, before, deed.count))
-  } else if (deed.kind !== 'fork') {
-    const kept = Math.floor((plain.entries.length * deed.part) / 4)
+    fill(log, operation.count, term)
+    plain.entries.push(...entriesAfter(log, before, operation.count))
+  } else if (operation.kind !== 'fork') {
+    const kept = Math.floor((plain.entries.length * operation.part) / 4)
     const index = plain.startIndex + kept
-    if (deed.kind === 'truncate') {
+    if (operation.kind === 'truncate') {
       truncateAfter(log, index)
       plain.entries.length = kept
     } else {
@@ -82,18 +82,18 @@ function perform(log: RaftLog, plain: Plain, deed: Deed, term: number): void {
 
 test('a log and its clones behave like plain lists, whatever is done to either', () => {
   fc.assert(
-    fc.property(deeds, (list) => {
+    fc.property(operations, (list) => {
       const logs = [createLog(0, 0)]
       const plains: Plain[] = [{ startIndex: 0, startTerm: 0, entries: [] }]
 
-      list.forEach((deed, term) => {
+      list.forEach((operation, term) => {
         // The newest and the oldest log go on, so that both sides of a fork are written to.
         for (const position of new Set([0, logs.length - 1])) {
           const log = logs[position]
           const plain = plains[position]
           if (log === undefined || plain === undefined) throw new Error('no such log')
-          perform(log, plain, deed, term)
-          if (deed.kind !== 'fork' || position !== logs.length - 1) continue
+          perform(log, plain, operation, term)
+          if (operation.kind !== 'fork' || position !== logs.length - 1) continue
           logs.push(cloneLog(log))
           plains.push({ ...plain, entries: [...plain.entries] })
         }

@@ -3,10 +3,10 @@ import { addPeer, removePeer } from '../../../src/etcd/goraft/membership.ts'
 import { createRaft, lastActivityUs } from '../../../src/etcd/goraft/raft.ts'
 import { quorumOf } from '../../../src/etcd/goraft/role.ts'
 import {
+  bootstrapLog,
   Cluster,
   command,
   feed,
-  foundingLog,
   HEARTBEAT_US,
   memberOf,
   settings,
@@ -46,7 +46,7 @@ describe('addPeer', () => {
     const raft = loneLeader()
     const committed = raft.commitTarget
     addPeer(raft, 'm2', 0)
-    feed(raft, { kind: 'propose', command: command('a'), ticket: 0 })
+    feed(raft, { kind: 'propose', command: command('a'), requestId: 0 })
     feed(raft, { kind: 'heartbeat-due', peer: 'm2' })
     feed(raft, { kind: 'append-failed', peer: 'm2', attempt: 1 })
 
@@ -78,7 +78,7 @@ describe('removePeer', () => {
 
     expect(after.map((effect) => effect.kind)).toEqual(['heartbeat-timed-out', 'send-append'])
     expect(feed(raft, { kind: 'append-failed', peer: 'm2', attempt: 2 })).toEqual([])
-    expect([raft.peers.size, raft.leaving.size]).toEqual([0, 0])
+    expect([raft.peers.size, raft.removedPeers.size]).toEqual([0, 0])
   })
 
   test('a follower just drops it, and an unknown name changes nothing', () => {
@@ -97,7 +97,7 @@ test('a joiner gets the whole log with the first append, one tick after its join
   const joiner = createRaft(settings('m2'))
   cluster.add(joiner)
   cluster.input('m2', { kind: 'start' })
-  cluster.input('m1', { kind: 'propose', command: command('etcd:join', 'm2'), ticket: 0 })
+  cluster.input('m1', { kind: 'propose', command: command('etcd:join', 'm2'), requestId: 0 })
   const joinedUs = cluster.nowUs
   cluster.run(joinedUs + HEARTBEAT_US + 10_000)
 
@@ -111,7 +111,7 @@ test('a joiner gets the whole log with the first append, one tick after its join
     { kind: 'term-started', term: 1 },
     { kind: 'leader-changed', from: '', to: 'm1' },
     { kind: 'arm-election' },
-    { kind: 'appended', entries: [...foundingLog(['m1']), ...(cluster.applied.get('m1') ?? [])] },
+    { kind: 'appended', entries: [...bootstrapLog(['m1']), ...(cluster.applied.get('m1') ?? [])] },
     expect.objectContaining({ kind: 'reply-append' }),
     { kind: 'peer-added', peer: 'm1' },
   ])

@@ -1,43 +1,43 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
-  pickTicket,
-  pickTickets,
-  putTicket,
-  type Tickets,
+  addProposal,
+  type PendingProposals,
+  removeProposal,
+  removeProposals,
 } from '../../../src/etcd/goraft/pending-proposals.ts'
 
 const index = fc.integer({ min: 1, max: 6 })
-const act = fc.oneof(
-  fc.record({ kind: fc.constant('put' as const), index, ticket: fc.nat(99) }),
+const anyOperation = fc.oneof(
+  fc.record({ kind: fc.constant('put' as const), index, requestId: fc.nat(99) }),
   fc.record({ kind: fc.constant('pick' as const), index }),
   fc.record({ kind: fc.constant('cut' as const), index, to: index }),
 )
 
 test('tickets are found as in a map by index, and stand in its order', () => {
   fc.assert(
-    fc.property(fc.array(act), (acts) => {
-      const tickets: Tickets = []
+    fc.property(fc.array(anyOperation), (operations) => {
+      const proposals: PendingProposals = []
       const expected = new Map<number, number>()
-      for (const did of acts) {
-        switch (did.kind) {
+      for (const operation of operations) {
+        switch (operation.kind) {
           case 'put':
-            putTicket(tickets, did.index, did.ticket)
-            expected.set(did.index, did.ticket)
+            addProposal(proposals, operation.index, operation.requestId)
+            expected.set(operation.index, operation.requestId)
             break
           case 'pick':
-            expect(pickTicket(tickets, did.index)).toBe(expected.get(did.index))
-            expected.delete(did.index)
+            expect(removeProposal(proposals, operation.index)).toBe(expected.get(operation.index))
+            expected.delete(operation.index)
             break
           case 'cut': {
-            const cut = [...expected].filter(([at]) => at >= did.index && at <= did.to)
-            const ascending = cut.sort(([a], [b]) => a - b).map(([, ticket]) => ticket)
-            expect(pickTickets(tickets, did.index, did.to)).toEqual(ascending)
+            const cut = [...expected].filter(([at]) => at >= operation.index && at <= operation.to)
+            const ascending = cut.sort(([a], [b]) => a - b).map(([, requestId]) => requestId)
+            expect(removeProposals(proposals, operation.index, operation.to)).toEqual(ascending)
             for (const [at] of cut) expected.delete(at)
           }
         }
         const all = [...expected].sort(([a], [b]) => a - b)
-        expect(tickets).toEqual(all.map(([at, ticket]) => ({ index: at, ticket })))
+        expect(proposals).toEqual(all.map(([at, requestId]) => ({ index: at, requestId })))
       }
     }),
   )

@@ -1,23 +1,23 @@
 import { describe, expect, test } from 'vitest'
 import { cloneRaft, restoreRaft, takeEffect } from '../../../src/etcd/goraft/raft.ts'
 import { step } from '../../../src/etcd/goraft/step.ts'
-import { applyAll, command, EMPTY_RECORDS, feed, foundingLog, settings } from './cluster.ts'
+import { applyAll, bootstrapLog, command, EMPTY_DISK, feed, settings } from './cluster.ts'
 
 const entries = [
-  ...foundingLog(['m1', 'm2']),
+  ...bootstrapLog(['m1', 'm2']),
   { index: 3, term: 4, command: command('a') },
   { index: 4, term: 6, command: command('b') },
 ]
 
 describe('a restart (spec section 2, RESTART 1 and 6)', () => {
   test('the term is that of the last entry, the vote is forgotten', () => {
-    const raft = restoreRaft(settings('m1'), { ...EMPTY_RECORDS, entries, commitIndex: 2 })
+    const raft = restoreRaft(settings('m1'), { ...EMPTY_DISK, entries, commitIndex: 2 })
 
     expect([raft.state, raft.term, raft.votedFor, raft.leader]).toEqual(['initialized', 6, '', ''])
   })
 
   test('only what the conf file knew as committed is applied before the start', () => {
-    const raft = restoreRaft(settings('m1'), { ...EMPTY_RECORDS, entries, commitIndex: 3 })
+    const raft = restoreRaft(settings('m1'), { ...EMPTY_DISK, entries, commitIndex: 3 })
     const applied: number[] = []
     applyAll(raft, 0, (entry) => applied.push(entry.index))
 
@@ -30,14 +30,14 @@ describe('a restart (spec section 2, RESTART 1 and 6)', () => {
   })
 
   test('a conf file ahead of a log that lost its end counts up to that end', () => {
-    const raft = restoreRaft(settings('m1'), { ...EMPTY_RECORDS, entries, commitIndex: 40 })
+    const raft = restoreRaft(settings('m1'), { ...EMPTY_DISK, entries, commitIndex: 40 })
 
     expect(raft.commitTarget).toBe(4)
   })
 })
 
 test('effects come out once, in order, also when more arise in between', () => {
-  const raft = restoreRaft(settings('m1'), { ...EMPTY_RECORDS, entries, commitIndex: 4 })
+  const raft = restoreRaft(settings('m1'), { ...EMPTY_DISK, entries, commitIndex: 4 })
   step(raft, { kind: 'start' }, 0)
   const kinds = [takeEffect(raft)?.kind]
   step(raft, { kind: 'stop' }, 0)
@@ -53,7 +53,7 @@ test('effects come out once, in order, also when more arise in between', () => {
 })
 
 test('a clone of a member whose effects wait is equal and has them, too', () => {
-  const raft = restoreRaft(settings('m1'), { ...EMPTY_RECORDS, entries, commitIndex: 4 })
+  const raft = restoreRaft(settings('m1'), { ...EMPTY_DISK, entries, commitIndex: 4 })
   step(raft, { kind: 'start' }, 0)
   takeEffect(raft)
 

@@ -6,12 +6,12 @@ import { type GoRaft, restoreRaft } from '../../../src/etcd/goraft/raft.ts'
 import { step } from '../../../src/etcd/goraft/step.ts'
 import {
   applyAll,
+  bootstrapLog,
   Cluster,
   command,
-  EMPTY_RECORDS,
-  type Flight,
+  type Delivery,
+  EMPTY_DISK,
   feed,
-  foundingLog,
   settings,
   takeEffects,
 } from './cluster.ts'
@@ -35,42 +35,46 @@ const moves = fc.array(
 
 const clusters = fc.record({ count: fc.constantFrom(3, 4, 5), seed: fc.nat(), moves })
 
-type Story = typeof clusters extends fc.Arbitrary<infer S> ? S : never
+type Schedule = typeof clusters extends fc.Arbitrary<infer S> ? S : never
 
-interface Staging {
+interface RunOptions {
   readonly watch?: NonNullable<Cluster['watch']>
   readonly rules?: Partial<GoRaftRules>
 }
 
-function play({ count, seed, moves }: Story, staging: Staging = {}): Cluster {
+function play({ count, seed, moves }: Schedule, options: RunOptions = {}): Cluster {
   const names = ['m1', 'm2', 'm3', 'm4', 'm5'].slice(0, count)
-  const cluster = new Cluster(names, seed, { ...REAL_GORAFT_RULES, ...staging.rules })
-  if (staging.watch) cluster.watch = staging.watch
+  const cluster = new Cluster(names, seed, { ...REAL_GORAFT_RULES, ...options.rules })
+  if (options.watch) cluster.watch = options.watch
   for (const move of moves) perform(cluster, names, move)
   return cluster
 }
 
-function perform(cluster: Cluster, names: readonly string[], move: Story['moves'][number]): void {
+function perform(
+  cluster: Cluster,
+  names: readonly string[],
+  move: Schedule['moves'][number],
+): void {
   const { kind, choice } = move
   const leading = names.filter((name) => cluster.member(name).state === 'leader')
   const leader = leading[choice % Math.max(1, leading.length)]
   const name = names[choice % names.length] ?? 'm1'
-  const flight = cluster.flights[choice % Math.max(1, cluster.flights.length)]
+  const delivery = cluster.deliveries[choice % Math.max(1, cluster.deliveries.length)]
   if (kind === 'election') cluster.input(name, { kind: 'election-due' })
   else if (kind === 'propose' && leader) {
-    cluster.input(leader, { kind, command: command('work'), ticket: 0 })
+    cluster.input(leader, { kind, command: command('work'), requestId: 0 })
   } else if (kind === 'tick' && leader) {
     const peer = names[Math.floor(choice / 7) % names.length] ?? 'm1'
     cluster.input(leader, { kind: 'heartbeat-due', peer })
-  } else if (flight) transport(cluster, flight, kind)
+  } else if (delivery) transport(cluster, delivery, kind)
 }
 
-function transport(cluster: Cluster, flight: Flight, kind: string): void {
-  if (kind === 'deliver') cluster.deliver(flight)
-  if (kind === 'lose') cluster.lose(flight)
-  if (kind === 'repeat-vote' && flight.kind === 'vote-request') {
+function transport(cluster: Cluster, delivery: Delivery, kind: string): void {
+  if (kind === 'deliver') cluster.deliver(delivery)
+  if (kind === 'lose') cluster.lose(delivery)
+  if (kind === 'repeat-vote' && delivery.kind === 'vote-request') {
     // The copy's answer goes nowhere: one HTTP request has one answer.
-    cluster.input(flight.to, { kind: flight.kind, ticket: -1, message: flight.message })
+    cluster.input(delivery.to, { kind: delivery.kind, requestId: -1, message: delivery.message })
   }
 }
 
@@ -121,13 +125,13 @@ const panics = (cluster: Cluster) => cluster.effects.filter(({ effect }) => effe
 describe('without restarts, and when no append arrives late', () => {
   test('one leader a term, logs match, committed entries stay, healing brings progress', () => {
     fc.assert(
-      fc.property(clusters, (story) => {
-        const cluster = play(story)
+      fc.property(clusters, (schedule) => {
+        const cluster = play(schedule)
         cluster.run(20_000_000)
         const leader = cluster.leader()
         if (leader === undefined) throw new Error('no leader after healing')
         const last = command('last')
-        cluster.input(leader.settings.name, { kind: 'propose', command: last, ticket: 0 })
+        cluster.input(leader.settings.name, { kind: 'propose', command: last, requestId: 0 })
         cluster.run(21_000_000)
 
         const ends = [...cluster.applied.values()].map((entries) => entries.at(-1)?.command)
@@ -143,8 +147,8 @@ describe('without restarts, and when no append arrives late', () => {
 
   test('the same holds in the midst of the storm', () => {
     fc.assert(
-      fc.property(clusters, (story) => {
-        const cluster = play(story)
+      fc.property(clusters, (schedule) => {
+        const cluster = play(schedule)
 
         expect(severalLeaders(cluster)).toEqual([])
         expect(disagreements(cluster)).toEqual([])
@@ -158,10 +162,10 @@ describe('without restarts, and when no append arrives late', () => {
 
 describe('a sabotaged rule is found out by the same storms', () => {
   /** How many of 300 stories break something. */
-  function brokenStories(rules: Partial<GoRaftRules>): number {
-    const stories = fc.sample(clusters, { numRuns: 300, seed: 7 })
-    return stories.filter((story) => {
-      const cluster = play(story, { rules })
+  function countViolations(rules: Partial<GoRaftRules>): number {
+    const schedules = fc.sample(clusters, { numRuns: 300, seed: 7 })
+    return schedules.filter((schedule) => {
+      const cluster = play(schedule, { rules })
       return (
         severalLeaders(cluster).length > 0 ||
         disagreements(cluster).length > 0 ||
@@ -171,26 +175,26 @@ describe('a sabotaged rule is found out by the same storms', () => {
     }).length
   }
 
-  const sabotages: readonly [string, Partial<GoRaftRules>][] = [
+  const injectedBugs: readonly [string, Partial<GoRaftRules>][] = [
     ['one vote too few is a quorum', { quorum: (memberCount) => Math.floor(memberCount / 2) }],
     ['votes are given away freely', { mayGrantVote: () => true }],
     [
       'appends always fit where they can',
-      { fits: (place) => place.prevLogIndex <= place.lastIndex },
+      { logMatches: (place) => place.prevLogIndex <= place.lastIndex },
     ],
-    ['the longest log counts', { committable: (count) => Math.max(...count.heldIndexes) }],
+    ['the longest log counts', { committableIndex: (count) => Math.max(...count.matchIndexes) }],
   ]
 
-  test.each(sabotages)('%s', (_name, rules) => {
-    expect(brokenStories({})).toBe(0)
-    expect(brokenStories(rules)).toBeGreaterThan(0)
+  test.each(injectedBugs)('%s', (_name, rules) => {
+    expect(countViolations({})).toBe(0)
+    expect(countViolations(rules)).toBeGreaterThan(0)
   })
 })
 
 test('a clone goes on exactly like its original, and neither writes to the other', () => {
   fc.assert(
-    fc.property(clusters, (story) => {
-      play(story, {
+    fc.property(clusters, (schedule) => {
+      play(schedule, {
         watch: (before, input, after) => {
           step(before, input, 0)
           takeEffects(before)
@@ -206,8 +210,8 @@ test('a clone goes on exactly like its original, and neither writes to the other
 
 describe('what the flaws of 0.4 break', () => {
   const deliverAll = (cluster: Cluster, member: string) => {
-    for (const flight of cluster.flights.filter((each) => each.to === member))
-      cluster.deliver(flight)
+    for (const delivery of cluster.deliveries.filter((each) => each.to === member))
+      cluster.deliver(delivery)
   }
 
   test('a voter that restarts votes twice: two leaders in a term, then a panic (flaw 5)', () => {
@@ -216,12 +220,12 @@ describe('what the flaws of 0.4 break', () => {
     cluster.input('m1', { kind: 'election-due' })
     deliverAll(cluster, 'm2')
     deliverAll(cluster, 'm1')
-    const entries = foundingLog(names)
-    const reborn = restoreRaft(settings('m2'), { ...EMPTY_RECORDS, entries, commitIndex: 3 })
-    applyAll(reborn, 0, () => {})
-    feed(reborn, { kind: 'start' })
-    cluster.add(reborn)
-    cluster.flights = []
+    const entries = bootstrapLog(names)
+    const restarted = restoreRaft(settings('m2'), { ...EMPTY_DISK, entries, commitIndex: 3 })
+    applyAll(restarted, 0, () => {})
+    feed(restarted, { kind: 'start' })
+    cluster.add(restarted)
+    cluster.deliveries = []
     cluster.input('m3', { kind: 'election-due' })
     deliverAll(cluster, 'm2')
     deliverAll(cluster, 'm3')
@@ -234,7 +238,7 @@ describe('what the flaws of 0.4 break', () => {
       {
         member: 'm3',
         atUs: 0,
-        effect: { kind: 'panic', claim: 'leader.elected.at.same.term.1' },
+        effect: { kind: 'panic', message: 'leader.elected.at.same.term.1' },
       },
     ])
   })
@@ -245,10 +249,10 @@ describe('what the flaws of 0.4 break', () => {
     deliverAll(cluster, 'm2')
     deliverAll(cluster, 'm1')
     cluster.input('m1', { kind: 'heartbeat-due', peer: 'm2' })
-    const late = cluster.flights.find((flight) => flight.kind === 'append-request')
+    const late = cluster.deliveries.find((delivery) => delivery.kind === 'append-request')
     if (late === undefined) throw new Error('nothing was sent')
     cluster.lose(late)
-    cluster.input('m1', { kind: 'propose', command: command('paid'), ticket: 0 })
+    cluster.input('m1', { kind: 'propose', command: command('paid'), requestId: 0 })
     cluster.input('m1', { kind: 'heartbeat-due', peer: 'm2' })
     deliverAll(cluster, 'm2')
     deliverAll(cluster, 'm1')

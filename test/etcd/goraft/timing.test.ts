@@ -17,11 +17,11 @@ describe('an isolated follower (spec section 5, flaw 1)', () => {
   test('inflates its term about once in 300 ms: 33 terms in 10.1 s', () => {
     const rises = SEEDS.map((seed) => {
       const { cluster, others } = settled(seed)
-      const [lonely = ''] = others
-      const before = cluster.member(lonely).term
-      cluster.isolate(lonely)
+      const [isolated = ''] = others
+      const before = cluster.member(isolated).term
+      cluster.isolate(isolated)
       cluster.run(12_100_000)
-      return cluster.member(lonely).term - before
+      return cluster.member(isolated).term - before
     })
 
     const mean = rises.reduce((sum, rise) => sum + rise, 0) / rises.length
@@ -31,10 +31,10 @@ describe('an isolated follower (spec section 5, flaw 1)', () => {
 
   test('deposes a healthy leader when it comes back', () => {
     const { cluster, leader, others } = settled(1)
-    const [lonely = ''] = others
-    cluster.isolate(lonely)
+    const [isolated = ''] = others
+    cluster.isolate(isolated)
     cluster.run(12_000_000)
-    const inflated = cluster.member(lonely).term
+    const inflated = cluster.member(isolated).term
     const healthy = cluster.member(leader)
     expect([healthy.state, healthy.term < inflated]).toEqual(['leader', true])
 

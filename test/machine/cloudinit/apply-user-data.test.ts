@@ -86,7 +86,7 @@ Environment="ETCD_PEER_ADDR=10.10.10.1:7001"
       description: 'etcd',
       type: 'simple',
       commands: [{ path: '/usr/bin/etcd', program: 'etcd', words: [], mayFail: false }],
-      preparations: [],
+      preCommands: [],
       environmentFiles: [],
       environment: new Map([
         ['ETCD_DATA_DIR', '/var/lib/etcd'],
@@ -110,7 +110,7 @@ Environment="ETCD_PEER_ADDR=10.10.10.1:7001"
       installedIn: [],
       kernelConditions: [],
       warnings: [],
-      refusal: null,
+      loadError: null,
     })
   })
 

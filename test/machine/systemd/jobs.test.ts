@@ -15,7 +15,11 @@ const ONESHOT = '[Service]\nType=oneshot\nExecStart=/usr/bin'
 type Units = Readonly<Record<string, string>>
 
 /** What systemd writes when coreos-cloudinit gives these commands, one after the other. */
-function journalOf(units: Units, commands: readonly string[], lasts = 5): readonly string[] {
+function journalOf(
+  units: Units,
+  commands: readonly string[],
+  durationSeconds = 5,
+): readonly string[] {
   const written = Object.entries(units).map(([name, content]) => ({
     name: `${name}.service`,
     content,
@@ -46,7 +50,7 @@ function journalOf(units: Units, commands: readonly string[], lasts = 5): readon
     },
     notes,
   )
-  world.runUntil(seconds(lasts))
+  world.runUntil(seconds(durationSeconds))
   const lines = notes.all('journal.line').map(({ event }) => event as JournalLine)
   const simple = Object.entries(units).filter(([, text]) => !/^Type=/m.test(text))
   return lines

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { expandCommand } from '../../../src/machine/systemd/commands.ts'
 import { parseEnvironmentFile } from '../../../src/machine/systemd/environment-file.ts'
 import { enableUnit, loadUnit } from '../../../src/machine/systemd/unit.ts'
-import { expandWord, parseSpan, splitWords } from '../../../src/machine/systemd/words.ts'
+import { expandWord, parseTimeSpan, splitWords } from '../../../src/machine/systemd/words.ts'
 import { MACHINE } from '../cloudinit/seed.ts'
 
 const load = (name: string, files: Readonly<Record<string, string>>) =>
@@ -42,7 +42,7 @@ describe('finding (spec 8.1)', () => {
   test('an unknown name is not found, and an empty file masks', () => {
     expect(load('nothing.service', {})).toBeUndefined()
     expect(load('etcd', {})).toBeUndefined()
-    expect(load('etcd.service', { '/etc/systemd/system/etcd.service': '' })?.refusal).toBe(
+    expect(load('etcd.service', { '/etc/systemd/system/etcd.service': '' })?.loadError).toBe(
       'Unit etcd.service is masked.',
     )
   })
@@ -53,7 +53,7 @@ describe('finding (spec 8.1)', () => {
       description: 'fleet daemon',
       restart: 'always',
       restartSecUs: 10_000_000,
-      refusal: null,
+      loadError: null,
     })
   })
 })
@@ -83,14 +83,14 @@ describe('reading (spec 8.1, 8.2)', () => {
   })
 
   test('a second command without reset is refused, an emptied one too', () => {
-    expect(service('[Service]\nExecStart=/bin/x\nExecStart=/bin/y\n')?.refusal).toMatch(
+    expect(service('[Service]\nExecStart=/bin/x\nExecStart=/bin/y\n')?.loadError).toMatch(
       /^Service has more than one ExecStart= setting/,
     )
     expect(service('[Service]\nExecStart=/bin/x\nExecStart=\nExecStart=/bin/y\n')).toMatchObject({
       commands: [{ program: 'y' }],
-      refusal: null,
+      loadError: null,
     })
-    expect(service('[Service]\nExecStart=\n')?.refusal).toMatch(/^Service has no ExecStart=/)
+    expect(service('[Service]\nExecStart=\n')?.loadError).toMatch(/^Service has no ExecStart=/)
   })
 
   test('a quote inside a generated value makes a line that is ignored (spec 4.3)', () => {
@@ -173,7 +173,7 @@ test.each([
   ['infinity', Number.POSITIVE_INFINITY],
   ['soon', undefined],
 ])('%s is a span', (text, micros) => {
-  expect(parseSpan(text)).toBe(micros)
+  expect(parseTimeSpan(text)).toBe(micros)
 })
 
 test.each([
@@ -191,11 +191,11 @@ test.each([
   ['ExecStart=/usr/bin/ --name', 'Executable path specifies a directory: /usr/bin/'],
   ['ExecStart=- /bin/x', "Empty path in command line, ignoring: '- /bin/x'"],
   ['ExecStart=a/b', 'Neither a valid executable name nor an absolute path: a/b'],
-])('%s is not taken, and systemd says why', (line, why) => {
+])('%s is not taken, and systemd says why', (line, message) => {
   const path = '/etc/systemd/system/etcd.service.d/20-x.conf'
 
   expect(load('etcd.service', { [path]: `[Service]\n${line}\n` })?.warnings).toEqual([
-    `${path}:2: ${why}`,
+    `${path}:2: ${message}`,
   ])
 })
 
@@ -240,12 +240,12 @@ test.each([
     'Service has more than one ExecStart= setting, which is only allowed for Type=oneshot services.',
   ],
   ['etcd', 'ExecStart=\nExecStart=/bin/x a; /bin/x', undefined],
-])('%s.service with %j: %s', (name, lines, why) => {
+])('%s.service with %j: %s', (name, lines, message) => {
   const files = { [`/etc/systemd/system/${name}.service.d/20-test.conf`]: `[Service]\n${lines}\n` }
 
-  const refusal = load(`${name}.service`, files)?.refusal
+  const loadError = load(`${name}.service`, files)?.loadError
 
-  expect(refusal).toBe(why === undefined ? null : `${why} Refusing.`)
+  expect(loadError).toBe(message === undefined ? null : `${message} Refusing.`)
 })
 
 test.each([

@@ -89,55 +89,55 @@ function messageIn<M extends object>(
 
 function handleAppend(
   server: Server,
-  ticket: ExchangeId,
+  requestId: ExchangeId,
   request: HttpRequest,
   system: System,
 ): void {
   const message = messageIn(request, isAppend)
   if (message === undefined) {
-    sendAnswer(system, ticket, empty(400))
+    sendAnswer(system, requestId, empty(400))
     return
   }
   noteReceived(server, message.leaderName, system)
   catchUpHeartbeats(server, message.term, system)
-  feed(server, { kind: 'append-request', ticket, message }, system)
+  feed(server, { kind: 'append-request', requestId, message }, system)
 }
 
 function handleVote(
   server: Server,
-  ticket: ExchangeId,
+  requestId: ExchangeId,
   request: HttpRequest,
   system: System,
 ): void {
   const message = messageIn(request, isVote)
   if (message === undefined) {
-    sendAnswer(system, ticket, empty(400))
+    sendAnswer(system, requestId, empty(400))
     return
   }
   catchUpHeartbeats(server, message.term, system)
-  feed(server, { kind: 'vote-request', ticket, message }, system)
+  feed(server, { kind: 'vote-request', requestId, message }, system)
 }
 
 function handleSnapshot(
   server: Server,
-  ticket: ExchangeId,
+  requestId: ExchangeId,
   request: HttpRequest,
   system: System,
 ): void {
   const message = messageIn(request, isSnapshotRequest)
-  if (message === undefined) sendAnswer(system, ticket, empty(400))
-  else feed(server, { kind: 'snapshot-request', ticket, message }, system)
+  if (message === undefined) sendAnswer(system, requestId, empty(400))
+  else feed(server, { kind: 'snapshot-request', requestId, message }, system)
 }
 
 function handleRecovery(
   server: Server,
-  ticket: ExchangeId,
+  requestId: ExchangeId,
   request: HttpRequest,
   system: System,
 ): void {
   const message = messageIn(request, isRecovery)
-  if (message === undefined) sendAnswer(system, ticket, empty(400))
-  else feed(server, { kind: 'snapshot-recovery', ticket, message }, system)
+  if (message === undefined) sendAnswer(system, requestId, empty(400))
+  else feed(server, { kind: 'snapshot-recovery', requestId, message }, system)
 }
 
 function isSnapshotRequest(message: object): message is SnapshotRequest {

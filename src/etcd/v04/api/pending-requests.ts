@@ -27,30 +27,30 @@ const LOST = 'command failed to be committed due to node failure'
 /** Wakes the sync ticker when a kept tick may be acted upon. */
 export const KEPT_SYNC_TIMER = 'kept-sync'
 
-/** Ticket of the leader's clock entry: no exchange has a negative number. */
-export const SYNC_TICKET = -3
+/** Request ID of the leader's clock entry: no exchange has a negative number. */
+export const SYNC_REQUEST_ID = -3
 
 /** Answers the request that waits for an applied entry, if its client is still there. */
 export function answerOutcome(
   server: Server,
-  ticket: number,
+  requestId: number,
   outcome: Outcome,
   system: System,
 ): void {
-  endDuty(server, ticket, system)
-  answerWaiting(server, ticket, system, (waiting) => answerFor(server, waiting, outcome))
+  endDuty(server, requestId, system)
+  answerWaiting(server, requestId, system, (waiting) => answerFor(server, waiting, outcome))
 }
 
 /** Answers the request that waits for an entry which was cut from the log. */
-export function answerProposalLost(server: Server, ticket: number, system: System): void {
-  endDuty(server, ticket, system)
-  answerWaiting(server, ticket, system, () => internalError(LOST))
+export function answerProposalLost(server: Server, requestId: number, system: System): void {
+  endDuty(server, requestId, system)
+  answerWaiting(server, requestId, system, () => internalError(LOST))
 }
 
 /** Answers a proposal to a member that does not lead. */
-export function answerProposalRefused(server: Server, ticket: number, system: System): void {
-  endDuty(server, ticket, system)
-  answerWaiting(server, ticket, system, (waiting) => noLeader(server, waiting.kind))
+export function answerProposalRefused(server: Server, requestId: number, system: System): void {
+  endDuty(server, requestId, system)
+  answerWaiting(server, requestId, system, (waiting) => noLeader(server, waiting.kind))
 }
 
 /** Error 300, as each of the two ports says it. */
@@ -60,11 +60,12 @@ export function noLeader(server: Server, kind: Waiting['kind']): Answer {
 }
 
 /** The ticker that waited for an entry of its own goes on, at once if it ticked meanwhile. */
-function endDuty(server: Server, ticket: number, system: System): void {
-  const place = server.duties.indexOf(ticket)
+function endDuty(server: Server, requestId: number, system: System): void {
+  const place = server.duties.indexOf(requestId)
   if (place === -1) return
   server.duties.splice(place, 1)
-  if (ticket === SYNC_TICKET && server.tickers.isSyncKept) system.setTimer(KEPT_SYNC_TIMER, 0, 0)
+  if (requestId === SYNC_REQUEST_ID && server.tickers.isSyncKept)
+    system.setTimer(KEPT_SYNC_TIMER, 0, 0)
 }
 
 function answerWaiting(

@@ -113,7 +113,7 @@ function leadAlone(server: Server, system: System): void {
   const { config, lineage } = server
   const own = { member: config.name, peerUrl: config.peer.url, clientUrl: config.client.url }
   server.joinIndex = 1
-  feed(server, { kind: 'lead-alone', command: joinCommand(own, lineage), ticket: 0 }, system)
+  feed(server, { kind: 'bootstrap', command: joinCommand(own, lineage), requestId: 0 }, system)
   const settings = { name: 'etcd:setClusterConfig', config: config.cluster } as const
   propose(server, command<ConfigCommand>(settings), system)
 }

@@ -7,7 +7,7 @@ import type {
   SnapshotReply,
   VoteReply,
 } from '../../goraft/message.ts'
-import { mayTickOn } from '../../goraft/step-down.ts'
+import { tickRacesStop } from '../../goraft/step-down.ts'
 import { noteAnswered } from '../../shared/follower-stats.ts'
 import { say } from '../log.ts'
 import type { OutgoingCall, Server } from '../state.ts'
@@ -82,14 +82,14 @@ function finishAppend(
 ): void {
   const { peer, number: attempt } = call
   const latency = server.links.get(peer)?.latency
-  const ticksOn = mayTickOn(server.raft, peer) && system.draw('tick-or-stop', 0, 1) === 1
+  const tickBeforeStop = tickRacesStop(server.raft, peer) && system.draw('tick-or-stop', 0, 1) === 1
   if (reply !== null && isAppendReply(reply)) {
     if (latency !== undefined) noteAnswered(latency, system.monotonic() - call.sentUs)
-    feed(server, { kind: 'append-reply', peer, attempt, reply, ticksOn }, system)
+    feed(server, { kind: 'append-reply', peer, attempt, reply, tickBeforeStop }, system)
     return
   }
   if (latency !== undefined) latency.failCount += 1
-  feed(server, { kind: 'append-failed', peer, attempt, ticksOn }, system)
+  feed(server, { kind: 'append-failed', peer, attempt, tickBeforeStop }, system)
 }
 
 function finishVote(

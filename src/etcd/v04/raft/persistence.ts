@@ -1,6 +1,6 @@
 import type { Disk } from '../../../sim/host/disk.ts'
 import type { System } from '../../../sim/host/system.ts'
-import type { SnapshotMark } from '../../goraft/compaction.ts'
+import type { SnapshotMetadata } from '../../goraft/compaction.ts'
 import type { LogEntry } from '../../goraft/message.ts'
 import { type GoRaft, type RaftSettings, restoreRaft } from '../../goraft/raft.ts'
 import { recoverStore, type SavedStore, saveStore } from '../../v2store/snapshot.ts'
@@ -105,7 +105,7 @@ export function persistConf(server: Server, system: System): void {
  *
  * @param mark Where goraft put the snapshot and the new start of the log.
  */
-export function persistSnapshot(server: Server, system: System, mark: SnapshotMark): void {
+export function persistSnapshot(server: Server, system: System, mark: SnapshotMetadata): void {
   const { index, term, startIndex, startTerm } = mark
   const { lineage, raft, config } = server
   const members = [config.name, ...raft.peers.keys()]

@@ -3,7 +3,7 @@ import type { System } from '../../../sim/host/system.ts'
 import type { Action, Effect, Observation } from '../../goraft/effect.ts'
 import type { RaftInput } from '../../goraft/input.ts'
 import type { LogEntry } from '../../goraft/message.ts'
-import { nextCommitted, takeEffect, takeTicket } from '../../goraft/raft.ts'
+import { nextCommitted, takeEffect, takeProposal } from '../../goraft/raft.ts'
 import { step } from '../../goraft/step.ts'
 import { tell, tellRoutine } from '../../shared/emit.ts'
 import { digestStore } from '../../v2store/store.ts'
@@ -39,7 +39,7 @@ export function feed(server: Server, input: RaftInput, system: System): void {
   driveRaft(server, system)
 }
 
-/** Puts a command into the log; its outcome answers the exchange `ticket`. Leaders only. */
+/** Puts a command into the log; its outcome answers the exchange `requestId`. Leaders only. */
 export function propose(
   server: Server,
   command: EtcdCommand,
@@ -47,7 +47,7 @@ export function propose(
   waits?: { readonly exchange: number; readonly waiting: Waiting },
 ): void {
   if (waits !== undefined) server.waiting.set(waits.exchange, waits.waiting)
-  feed(server, { kind: 'propose', command, ticket: waits?.exchange ?? 0 }, system)
+  feed(server, { kind: 'propose', command, requestId: waits?.exchange ?? 0 }, system)
 }
 
 /**
@@ -69,18 +69,18 @@ export function driveRaft(server: Server, system: System): void {
     const entry = nextCommitted(raft)
     if (entry === undefined) break
     const outcome = commit(server, entry, system)
-    const ticket = takeTicket(raft, entry.index)
-    if (ticket === undefined) continue
+    const requestId = takeProposal(raft, entry.index)
+    if (requestId === undefined) continue
     outcomes ??= []
-    outcomes.push({ ticket, outcome })
+    outcomes.push({ requestId, outcome })
   }
   if (outcomes === null) return
-  for (const { ticket, outcome } of outcomes) answerOutcome(server, ticket, outcome, system)
+  for (const { requestId, outcome } of outcomes) answerOutcome(server, requestId, outcome, system)
 }
 
 /** An applied entry that a request waits for. */
 interface Finished {
-  readonly ticket: number
+  readonly requestId: number
   readonly outcome: Outcome
 }
 
@@ -106,7 +106,7 @@ function carryOutEffect(server: Server, effect: Effect, system: System): void {
       return
     case 'reply-append':
     case 'reply-vote':
-      replyTo(server, effect.ticket, effect.message, system)
+      replyTo(server, effect.requestId, effect.message, system)
       return
     case 'arm-election':
       armElection(server, system)
@@ -144,27 +144,27 @@ function carryOutRareEffect(server: Server, effect: Rarer | Observation, system:
       stopTicker(server, effect.peer, system)
       return
     case 'reply-stopped':
-      replyStopped(effect.ticket, system)
+      replyStopped(effect.requestId, system)
       return
     case 'proposal-lost':
-      answerProposalLost(server, effect.ticket, system)
+      answerProposalLost(server, effect.requestId, system)
       return
-    case 'proposal-refused':
-      answerProposalRefused(server, effect.ticket, system)
+    case 'proposal-rejected':
+      answerProposalRefused(server, effect.requestId, system)
       return
     case 'offer-snapshot':
     case 'send-snapshot':
       sendSnapshot(server, effect, system)
       return
     case 'reply-snapshot':
-      replyTo(server, effect.ticket, effect.message, system)
+      replyTo(server, effect.requestId, effect.message, system)
       return
     case 'recover':
       recover(server, effect.message, system)
       return
     case 'panic':
       server.phase = { kind: 'ended' }
-      system.log(panicLine(effect.claim))
+      system.log(panicLine(effect.message))
       system.exit(2)
       return
     default:
@@ -213,6 +213,6 @@ function reportTruncated(server: Server, from: number, system: System): void {
 }
 
 /** First line of what the Go runtime prints. */
-function panicLine(claim: string): string {
-  return claim.startsWith('raft: ') ? `panic: ${claim}` : `panic: assertion failed: ${claim}`
+function panicLine(message: string): string {
+  return message.startsWith('raft: ') ? `panic: ${message}` : `panic: assertion failed: ${message}`
 }

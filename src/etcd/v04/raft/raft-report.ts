@@ -49,7 +49,7 @@ export function reportObservation(server: Server, seen: Observation, system: Sys
     case 'heartbeat-near-timeout':
       reportHeartbeat(server, seen, system)
       return
-    case 'removed-by-vote-answer':
+    case 'removed-by-vote-reply':
       say(system, 'INFO', 'removed during cluster re-configuration')
       system.setTimer(REMOVAL_TIMER, 0, 0)
       return

@@ -1,6 +1,6 @@
 import { seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
-import { snapshotDue, takeSnapshot } from '../../goraft/compaction.ts'
+import { isSnapshotDue, takeSnapshot } from '../../goraft/compaction.ts'
 import { tell } from '../../shared/emit.ts'
 import { say } from '../log.ts'
 import type { Server } from '../state.ts'
@@ -16,7 +16,7 @@ const INTERVAL_US = seconds(3)
  */
 export function awaitSnapshot(server: Server, system: System): void {
   const { raft, config, tickers } = server
-  if (!config.takesSnapshots || !snapshotDue(raft, config.snapshotCount)) return
+  if (!config.takesSnapshots || !isSnapshotDue(raft, config.snapshotCount)) return
   const sinceLook = (system.monotonic() - tickers.startedUs) % INTERVAL_US
   system.setTimer(SNAPSHOT_TIMER, 0, (INTERVAL_US - sinceLook) % INTERVAL_US)
 }
@@ -24,7 +24,7 @@ export function awaitSnapshot(server: Server, system: System): void {
 /** Source: etcd v0.4.9, etcd/etcd.go, monitorSnapshot. */
 export function onSnapshotTick(server: Server, system: System): void {
   const { raft, config } = server
-  if (!snapshotDue(raft, config.snapshotCount)) return
+  if (!isSnapshotDue(raft, config.snapshotCount)) return
   const mark = takeSnapshot(raft)
   if (mark === undefined) return
   persistSnapshot(server, system, mark)

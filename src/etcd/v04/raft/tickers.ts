@@ -2,7 +2,7 @@ import { goDuration } from '../../../base/go/duration.ts'
 import { ms, NEVER, seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { lastActivityUs } from '../../goraft/raft.ts'
-import { KEPT_SYNC_TIMER, SYNC_TICKET } from '../api/pending-requests.ts'
+import { KEPT_SYNC_TIMER, SYNC_REQUEST_ID } from '../api/pending-requests.ts'
 import { command, type RemoveCommand, syncCommand } from '../apply/command.ts'
 import { say } from '../log.ts'
 import { clusterConfigOf, countMembers, memberNames } from '../registry.ts'
@@ -18,9 +18,9 @@ export const MONITOR_TIMER = 'monitor'
 const SYNC_INTERVAL_US = ms(500)
 const MONITOR_INTERVAL_US = seconds(1)
 
-/** Tickets of the leader's own removals: no exchange has a negative number. */
-const SIZE_TICKET = -1
-const ACTIVITY_TICKET = -2
+/** Request IDs of the leader's own removals: no exchange has a negative number. */
+const SIZE_REQUEST_ID = -1
+const ACTIVITY_REQUEST_ID = -2
 
 /** Starts the tickers. */
 export function startTickers(server: Server, system: System): void {
@@ -53,7 +53,7 @@ export function onSyncTick(server: Server, system: System): void {
   const next = nextTick(server.tickers.syncUs, SYNC_INTERVAL_US, now)
   server.tickers.syncUs = next
   system.setTimer(SYNC_TIMER, 0, next - now)
-  if (server.duties.includes(SYNC_TICKET)) server.tickers.isSyncKept = true
+  if (server.duties.includes(SYNC_REQUEST_ID)) server.tickers.isSyncKept = true
   else writeClock(server, system)
 }
 
@@ -65,9 +65,9 @@ export function onKeptSyncTick(server: Server, system: System): void {
 
 function writeClock(server: Server, system: System): void {
   if (server.raft.state !== 'leader') return
-  if (!server.duties.includes(SYNC_TICKET)) server.duties.push(SYNC_TICKET)
+  if (!server.duties.includes(SYNC_REQUEST_ID)) server.duties.push(SYNC_REQUEST_ID)
   const command = syncCommand(system.wallClock())
-  feed(server, { kind: 'propose', command, ticket: SYNC_TICKET }, system)
+  feed(server, { kind: 'propose', command, requestId: SYNC_REQUEST_ID }, system)
 }
 
 /**
@@ -87,7 +87,7 @@ export function onMonitorTick(server: Server, system: System): void {
 }
 
 function removeSurplus(server: Server, system: System): void {
-  if (server.duties.includes(SIZE_TICKET)) return
+  if (server.duties.includes(SIZE_REQUEST_ID)) return
   const { activeSize } = clusterConfigOf(server)
   if (countMembers(server) <= activeSize) return
   const names = memberNames(server)
@@ -97,25 +97,25 @@ function removeSurplus(server: Server, system: System): void {
   if (chosen === undefined) return
   const why = `peer number ${names.length} > expected size ${activeSize}`
   say(system, 'INFO', `${own}: removing node: ${chosen}; ${why}`)
-  remove(server, chosen, SIZE_TICKET, system)
+  remove(server, chosen, SIZE_REQUEST_ID, system)
 }
 
 function removeSilent(server: Server, now: number, system: System): void {
   const limitUs = seconds(clusterConfigOf(server).removeDelay)
   for (const peer of [...server.raft.peers.keys()]) {
-    if (server.duties.includes(ACTIVITY_TICKET) || server.raft.state !== 'leader') return
+    if (server.duties.includes(ACTIVITY_REQUEST_ID) || server.raft.state !== 'leader') return
     const silentUs = now - (lastActivityUs(server.raft, peer) ?? now)
     if (silentUs <= limitUs) continue
     const why = `last activity ${goDuration(silentUs)} ago`
     say(system, 'INFO', `${server.config.name}: removing node: ${peer}; ${why}`)
-    remove(server, peer, ACTIVITY_TICKET, system)
+    remove(server, peer, ACTIVITY_REQUEST_ID, system)
   }
 }
 
-function remove(server: Server, member: string, ticket: number, system: System): void {
-  server.duties.push(ticket)
+function remove(server: Server, member: string, requestId: number, system: System): void {
+  server.duties.push(requestId)
   const removal = command<RemoveCommand>({ name: 'etcd:remove', member })
-  feed(server, { kind: 'propose', command: removal, ticket }, system)
+  feed(server, { kind: 'propose', command: removal, requestId }, system)
 }
 
 /** One peer's tick: Raft sends an append, or keeps the tick while an answer is outstanding. */
@@ -151,7 +151,7 @@ export function leftUntil(server: Server, system: System): readonly number[] {
   const now = system.monotonic()
   const entriesLeft = config.snapshotCount - (raft.commitIndex - raft.snapshotIndex)
   const untilExpiry = (store.expiries.entries[0]?.expirationUs ?? NEVER) - system.wallClock()
-  const left = [entriesLeft, untilExpiry - 1, raft.nearWarningUs - now - 1]
+  const left = [entriesLeft, untilExpiry - 1, raft.nextLateWarningUs - now - 1]
   if (raft.state !== 'leader') return left
   const removalUs = seconds(clusterConfigOf(server).removeDelay)
   for (const { lastActivityUs, nextWarningUs } of raft.peers.values()) {
