@@ -1,38 +1,36 @@
-/** What a voter weighs once the terms have been settled. */
+/** Inputs to the decision on a vote, once voter and candidate are in the same term. */
 export interface Ballot {
   readonly candidate: string
   readonly candidateLastIndex: number
   readonly candidateLastTerm: number
-  /** Whom this member voted for in this term; empty: nobody yet. */
+  /** The voter's vote in this term; empty if it has not voted. */
   readonly votedFor: string
   readonly ownLastIndex: number
   readonly ownLastTerm: number
 }
 
-/** Where an append wants to continue, against the log it meets. */
+/** The entry that an AppendEntries request follows, and the state of the receiver's log. */
 export interface AppendPosition {
   readonly prevLogIndex: number
   readonly prevLogTerm: number
   readonly commitIndex: number
-  /** Last index that was compacted away; 0 without compaction. */
+  /** Last compacted index; 0 if the log was never compacted. */
   readonly startIndex: number
   readonly lastIndex: number
-  /** Term of the own entry at `prevLogIndex`; -1 when it is outside the log. */
+  /** Term of the receiver's entry at `prevLogIndex`; -1 if it has none. */
   readonly ownTerm: number
 }
 
-/** What a leader knows when it asks how far it may commit. */
 export interface CommitState {
-  /** Last index of the leader's own log, then what it believes of every peer, in any order. */
+  /** The leader's last index and each peer's `prevLogIndex`, in any order. */
   readonly matchIndexes: readonly number[]
-  /** How many members (self included) acknowledged an entry of the current term. */
+  /** Number of members, the leader included, known to hold an entry of the current term. */
   readonly syncedCount: number
   readonly quorum: number
 }
 
-/** A rejected append, seen from the leader. */
+/** A rejected AppendEntries request, as the leader sees it. */
 export interface Rejection {
-  /** What the leader believes the peer holds. */
   readonly prevLogIndex: number
   readonly requestTerm: number
   readonly replyTerm: number
@@ -40,30 +38,29 @@ export interface Rejection {
   readonly replyCommitIndex: number
 }
 
-/** The safety-relevant choices of goraft: a planted bug replaces one of them. */
+/** The decisions that Raft's safety depends on. An injected bug replaces one of them. */
 export interface GoRaftRules {
-  /** How many of `memberCount` members (self included) decide. */
+  /** `memberCount` includes this member. */
   quorum(memberCount: number): number
-  /** May a follower whose election timer ran out campaign? */
+  /** Whether a follower becomes a candidate when its election timeout elapses. */
   mayCampaign(lastIndex: number): boolean
-  /** May a candidate be heard at all? If not, it is told that it was removed. */
+  /** Whether a vote request is considered. If not, the reply carries `REMOVED_TERM`. */
   acceptsCandidate(isMember: boolean): boolean
-  /** May this vote be granted? */
   mayGrantVote(ballot: Ballot): boolean
-  /** Do these votes (own included) make a leader now? */
+  /** `voteCount` includes the candidate's own vote. */
   winsElection(voteCount: number, quorum: number): boolean
-  /** May this append cut and continue the log? */
+  /** The consistency check of AppendEntries. */
   logMatches(position: AppendPosition): boolean
-  /** Does an acknowledged append make its peer count as synced? Terms of last entry and leader. */
+  /** Whether acknowledging an entry of `lastEntryTerm` adds a peer to `GoRaft.synced`. */
   countsAsSynced(lastEntryTerm: number, currentTerm: number): boolean
-  /** Up to which index may the leader commit? 0: nothing. */
+  /** The highest index that the leader may commit; 0 if there is none. */
   committableIndex(count: CommitState): number
-  /** Which index does the leader try next after a rejection? */
+  /** The `prevLogIndex` of the next request to a peer that rejected one. */
   prevIndexAfterRejection(rejection: Rejection): number
 }
 
 /**
- * The choices of goraft as they are, flaws included.
+ * The rules of etcd 0.4.9, including its deviations from the Raft paper.
  *
  * Source: etcd v0.4.9, goraft, server.go, log.go and peer.go.
  */
@@ -80,10 +77,8 @@ export const REAL_GORAFT_RULES: GoRaftRules = {
 }
 
 /**
- * Log length and last term are two conditions of their own, unlike in Raft: a candidate with a
- * higher last term but a shorter log is denied, too.
- *
- * Source: goraft, server.go, processRequestVoteRequest.
+ * Stricter than Raft's election restriction: last index and last term are checked independently, so
+ * a candidate with a higher last term but a shorter log is denied.
  */
 function mayGrantVote(ballot: Ballot): boolean {
   if (ballot.votedFor !== '' && ballot.votedFor !== ballot.candidate) return false
@@ -91,11 +86,7 @@ function mayGrantVote(ballot: Ballot): boolean {
   return ballot.ownLastTerm <= ballot.candidateLastTerm
 }
 
-/**
- * At the compacted start everything is cut and no term is looked at.
- *
- * Source: goraft, log.go, truncate.
- */
+/** The term is not checked when the request starts at the compaction point. */
 function logMatches(position: AppendPosition): boolean {
   if (position.prevLogIndex < position.commitIndex) return false
   if (position.prevLogIndex > position.lastIndex) return false
@@ -103,9 +94,7 @@ function logMatches(position: AppendPosition): boolean {
 }
 
 /**
- * Once enough members acknowledged something of this term, the quorum-th largest index counts.
- *
- * Source: goraft, server.go, processAppendEntriesResponse.
+ * The highest index held by a quorum, provided that a quorum holds an entry of the current term.
  */
 function committableIndex(count: CommitState): number {
   if (count.syncedCount < count.quorum) return 0
@@ -113,7 +102,10 @@ function committableIndex(count: CommitState): number {
   return largestFirst[count.quorum - 1] ?? 0
 }
 
-/** Source: goraft, peer.go, sendAppendEntriesRequest. */
+/**
+ * Skips forward to the peer's commit index if that is not behind, as after a lost reply. Otherwise
+ * steps back by one entry, or to the end of the peer's log.
+ */
 function prevIndexAfterRejection(rejection: Rejection): number {
   const { prevLogIndex, requestTerm, replyTerm, replyIndex, replyCommitIndex } = rejection
   if (replyTerm > requestTerm) return prevLogIndex

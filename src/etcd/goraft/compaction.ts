@@ -1,24 +1,23 @@
 import { compactLog, termAt } from './log.ts'
 import type { GoRaft } from './raft.ts'
 
-/** Entries that stay in the log behind a snapshot. */
+/** Entries kept after a snapshot, so that slow followers can catch up from the log. */
 const RETAINED_ENTRIES = 200
 
-/** Where a snapshot stands, and what the log looks like after it. */
 export interface SnapshotMetadata {
-  /** Last entry that the snapshot contains. */
+  /** Index of the last entry that the snapshot includes. */
   readonly index: number
   readonly term: number
-  /** Entries committed since the last snapshot, for the log line. */
+  /** Entries committed since the previous snapshot; etcd logs this number. */
   readonly eventCount: number
-  /** New start of the log: the owner drops all records up to this index. */
+  /** The new compaction point: the driver deletes the log records up to this index. */
   readonly startIndex: number
   readonly startTerm: number
 }
 
 /**
- * True when more than `threshold` entries were committed since the last snapshot. The owner asks
- * every 3 s; etcd's default threshold is 10 000.
+ * Returns true if more than `threshold` (`-snapshot-count`) entries were committed since the last
+ * snapshot.
  *
  * Source: etcd v0.4.9, etcd/etcd.go, monitorSnapshot.
  */
@@ -27,8 +26,8 @@ export function isSnapshotDue(raft: GoRaft, threshold: number): boolean {
 }
 
 /**
- * Marks the present commit index as covered by a snapshot, which the owner keeps, and compacts the
- * log except its last 200 committed entries. Undefined when nothing is committed in the log.
+ * Records a snapshot at the commit index and compacts the log. The driver stores the snapshot's
+ * contents. Returns undefined if the log has no committed entry.
  *
  * Source: etcd v0.4.9, goraft, server.go, TakeSnapshot.
  */

@@ -9,37 +9,32 @@ import type {
   VoteRequest,
 } from './message.ts'
 
-/** Number under which the owner keeps a request or a client that waits. Chosen by the owner. */
+/** Chosen by the driver to match a reply or a proposal's result to the waiting request. */
 export type RequestId = number
 
-/** Number of one append sent by this member; never reused within a process. Counted from 1. */
+/** Sequence number of an outgoing append or snapshot RPC. Starts at 1 and is unique per process. */
 export type Attempt = number
 
-/** What a member is; the names are those of the log line `state changed from 'x' to 'y'.` */
+/** The names are those in etcd's log line `state changed from 'x' to 'y'.` */
 export type RaftState =
   | 'initialized'
   | 'follower'
   | 'candidate'
   | 'leader'
-  /** Waiting for a snapshot: answers, but never campaigns. */
+  /** Waiting for a snapshot: the member responds to RPCs but never campaigns. */
   | 'snapshotting'
   | 'stopped'
 
-/**
- * What the owner must do or may report, in the order in which it must happen.
- *
- * The first group are commands to the owner, the second are observations: nothing must be done,
- * and the owner prints log lines from them.
- */
+/** An output of the state machine. The driver must handle effects in order. */
 export type Effect = Action | Observation
 
-/** What the owner must do. */
+/** I/O or a timer operation that the driver must perform. */
 export type Action =
-  /** Write these behind the last record of the log file. They also stand in this member's log. */
+  /** Append these entries to the log file. The in-memory log already has them. */
   | { readonly kind: 'appended'; readonly entries: readonly LogEntry[] }
-  /** Drop all records from index `from` on. */
+  /** Delete the log records with an index of at least `from`. */
   | { readonly kind: 'truncated'; readonly from: number }
-  /** `POST /log/append` to the peer's present URL; hand the outcome in with the same `attempt`. */
+  /** Send `POST /log/append`, and report the result with the same `attempt`. */
   | {
       readonly kind: 'send-append'
       readonly peer: string
@@ -47,68 +42,65 @@ export type Action =
       readonly message: AppendRequest
     }
   /**
-   * The peer needs entries that were compacted away. `POST /snapshot` about the last snapshot; hand
-   * the outcome in with the same `attempt`.
+   * The peer needs compacted entries. Send `POST /snapshot`, and report the result with the same
+   * `attempt`.
    */
   | { readonly kind: 'offer-snapshot'; readonly peer: string; readonly attempt: Attempt }
-  /** The peer wants it: `POST /snapshotRecovery` with the last snapshot, then as above. */
+  /** The peer accepted the offer. Send the latest snapshot with `POST /snapshotRecovery`. */
   | { readonly kind: 'send-snapshot'; readonly peer: string; readonly attempt: Attempt }
   | {
       readonly kind: 'reply-snapshot'
       readonly requestId: RequestId
       readonly message: SnapshotReply | SnapshotRecoveryReply
     }
-  /** Replace state, snapshot and log file: this member's log has been replaced already. */
+  /** Replace the store, the snapshot and the log file. The in-memory log is already replaced. */
   | { readonly kind: 'recover'; readonly message: SnapshotRecoveryRequest }
-  /** `POST /vote`; hand the outcome in with the term of this message. */
+  /** Send `POST /vote`, and report the result with the term of this message. */
   | { readonly kind: 'send-vote'; readonly peer: string; readonly message: VoteRequest }
   | { readonly kind: 'reply-append'; readonly requestId: RequestId; readonly message: AppendReply }
   | { readonly kind: 'reply-vote'; readonly requestId: RequestId; readonly message: VoteReply }
-  /** The member does not run: status 500. */
+  /** The member cannot handle the request in its current state: respond with status 500. */
   | { readonly kind: 'reply-stopped'; readonly requestId: RequestId }
-  /** (Re-)arm the election timer with a fresh uniform draw from [T, 2T). */
+  /**
+   * Restart the election timer with a timeout drawn uniformly from [T, 2T), T being `electionUs`.
+   */
   | { readonly kind: 'arm-election' }
   | { readonly kind: 'disarm-election' }
-  /** Start a ticker of one heartbeat interval; its first tick comes one interval from now. */
+  /** Start the peer's heartbeat ticker. The first tick is one interval from now. */
   | { readonly kind: 'start-heartbeat'; readonly peer: string }
   | { readonly kind: 'stop-heartbeat'; readonly peer: string }
-  /** The entry was cut from the log: its client gets the 500 text. */
+  /** The proposal's entry was truncated: respond with status 500. */
   | { readonly kind: 'proposal-lost'; readonly requestId: RequestId }
-  /** This member does not lead: its client gets error 300. */
+  /** This member is not the leader: respond with error 300. */
   | { readonly kind: 'proposal-rejected'; readonly requestId: RequestId }
-  /** The process prints `panic: ` and the claim, and dies with exit code 2. No input is handled. */
+  /** Print `panic: ` and the message, and exit with code 2. */
   | { readonly kind: 'panic'; readonly message: string }
 
-/** What happened: the owner prints and reports it. */
+/** A notification from which the driver produces log lines and trace events. */
 export type Observation =
-  /** `state changed from 'x' to 'y'.` Also emitted for a stop while stopped. */
+  /** Also emitted when a stopped member is stopped again. */
   | { readonly kind: 'state-changed'; readonly from: RaftState; readonly to: RaftState }
-  /**
-   * A candidate began a round: its term rose and it voted for itself. Prints nothing: 0.4.9
-   * announces no term that a candidate made itself.
-   */
+  /** A candidate incremented its term and voted for itself. etcd 0.4.9 logs nothing for this. */
   | { readonly kind: 'campaigned'; readonly term: number }
-  /** `term #N started.`: a higher term was adopted from a message. */
+  /** A higher term was adopted from a message. Logged as `term #N started.` */
   | { readonly kind: 'term-started'; readonly term: number }
   /**
-   * `leader changed from 'x' to 'y'.` Not emitted when an append of the equal term tells the
-   * leader: there 0.4.9 is silent, and `raft.leader` just changes.
+   * Not emitted when the leader is learned from an append in the current term: etcd 0.4.9 updates
+   * the leader silently in that case.
    */
   | { readonly kind: 'leader-changed'; readonly from: string; readonly to: string }
-  /** `peer added: 'x'` */
   | { readonly kind: 'peer-added'; readonly peer: string }
-  /** `peer removed: 'x'` */
   | { readonly kind: 'peer-removed'; readonly peer: string }
   /** A vote was granted to another member. */
   | { readonly kind: 'voted'; readonly term: number; readonly candidate: string }
-  /** `warning: heartbeat time out peer="x" missed=n backoff="2s"`; only when a line is due. */
+  /** Logged as `warning: heartbeat time out peer="x" missed=n backoff="2s"`. */
   | {
       readonly kind: 'heartbeat-timed-out'
       readonly peer: string
       readonly missed: number
       readonly backoffSeconds: number
     }
-  /** `warning: heartbeat near election timeout: 163ms`; at most once in 5 s. Microseconds. */
+  /** Logged as `warning: heartbeat near election timeout: 163ms`, at most once in 5 s. */
   | { readonly kind: 'heartbeat-near-timeout'; readonly gapUs: number }
-  /** `removed during cluster re-configuration`: the owner stops this member soon after. */
+  /** Logged as `removed during cluster re-configuration`. The driver then stops the member. */
   | { readonly kind: 'removed-by-vote-reply'; readonly peer: string }

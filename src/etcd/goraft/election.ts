@@ -5,8 +5,7 @@ import { emit, type GoRaft } from './raft.ts'
 import { adoptTerm, armElection, becomeCandidate, becomeLeader, quorumOf } from './role.ts'
 
 /**
- * The election timer ran out: a follower with a log becomes candidate, one without waits on; a
- * candidate begins the next round.
+ * Starts an election when the timeout elapses. A follower with an empty log keeps waiting instead.
  *
  * Source: etcd v0.4.9, goraft, server.go, followerLoop and candidateLoop.
  */
@@ -45,8 +44,8 @@ function leadIfElected(raft: GoRaft, nowUs: number): boolean {
 }
 
 /**
- * Answers a vote request. A candidate that is not a peer is told the term 2^64-1, whatever it
- * asked; any other higher term is adopted, also by a leader, also if the vote is then denied.
+ * Handles RequestVote. A candidate that is not a known peer gets `REMOVED_TERM`. From any other
+ * candidate a higher term is adopted, even by a leader and even if the vote is then denied.
  *
  * Source: etcd v0.4.9, goraft, server.go, processRequestVoteRequest.
  */
@@ -88,7 +87,7 @@ function deny(term: number): VoteReply {
 }
 
 /**
- * Counts an answer of the present round; answers to former rounds are lost.
+ * Counts a vote in the current election. Replies from earlier elections are ignored.
  *
  * Source: etcd v0.4.9, goraft, server.go, processVoteResponse.
  */

@@ -5,11 +5,11 @@ import { removeProposals } from './pending-proposals.ts'
 import { emit, type GoRaft } from './raft.ts'
 import { adoptTerm, armElection, becomeFollower, panic } from './role.ts'
 
-/** Pause between two warnings about late heartbeats. */
 const LATE_WARNING_INTERVAL_US = 5_000_000
 
 /**
- * Answers an append. One whose term is not stale restarts the timer, also when it is rejected.
+ * Handles AppendEntries. Any request whose term is not stale resets the election timer, even if it
+ * is rejected.
  *
  * Source: etcd v0.4.9, goraft, server.go, processAppendEntriesRequest.
  */
@@ -25,15 +25,12 @@ export function handleAppendRequest(
     return
   }
   if (!acceptLeader(raft, message)) return
-  // A member that waits for a snapshot has no election timer.
+  // A member in the snapshotting state has no election timer.
   if (raft.state === 'follower') armElection(raft, nowUs)
   sendReply(raft, requestId, appendToLog(raft, message))
 }
 
-/**
- * Follows the sender. With the equal term the leader is taken over without an observation.
- * False when this member leads that term itself, which kills the process.
- */
+/** Follows the sender. Panics and returns false if this member leads the same term. */
 function acceptLeader(raft: GoRaft, message: AppendRequest): boolean {
   if (message.term > raft.term) {
     adoptTerm(raft, message.term, message.leaderName)
@@ -48,11 +45,14 @@ function acceptLeader(raft: GoRaft, message: AppendRequest): boolean {
   return true
 }
 
-/** Cuts everything behind the given place, even what is then sent again, and continues there. */
+/**
+ * Truncates the log after `prevLogIndex` and appends the request's entries. Unlike in Raft,
+ * matching entries are truncated too, so a delayed request can remove acknowledged entries.
+ */
 function appendToLog(raft: GoRaft, message: AppendRequest): boolean {
   const { log } = raft
   const { prevLogIndex, entries } = message
-  // No rule can cut where there is no log.
+  // Checked outside the rule, so that an injected bug cannot truncate outside the log.
   if (prevLogIndex < log.startIndex || prevLogIndex > log.lastIndex) return false
   const logMatches = raft.settings.rules.logMatches({
     prevLogIndex,
@@ -96,7 +96,7 @@ function sendReply(raft: GoRaft, requestId: RequestId, success: boolean): void {
   emit(raft, { kind: 'reply-append', requestId, message })
 }
 
-/** More than 0.8 T since the timer was armed is worth a warning, once in 5 s. */
+/** Warns if more than 80% of the election timeout has passed since the timer was reset. */
 function warnIfLate(raft: GoRaft, nowUs: number): void {
   const gapUs = nowUs - raft.armedUs
   if (gapUs * 5 <= raft.settings.electionUs * 4 || nowUs < raft.nextLateWarningUs) return

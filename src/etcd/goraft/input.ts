@@ -11,27 +11,28 @@ import type {
   VoteRequest,
 } from './message.ts'
 
-/** The end of an append. */
 interface AppendOutcome {
-  /** Where `mayTickOn`: the tick came first, and the heartbeat sends once more before it stops. */
+  /**
+   * Resolves the race of `tickRacesStop`: if true, one more append is sent before the heartbeat
+   * stops.
+   */
   readonly tickBeforeStop?: boolean
 }
 
-/** Everything that can happen to a member. Each answer must be handed in at most once. */
+/** An input to `step`. The driver reports the result of each RPC at most once. */
 export type RaftInput =
-  /** Raft starts: the member becomes follower and its election timer runs. */
   | { readonly kind: 'start' }
-  /** Raft ends for good; a second stop is only observed. */
+  /** A stopped member cannot be started again. */
   | { readonly kind: 'stop' }
   /**
-   * The founder's join of itself: with an empty log it leads term 0 at once, without an election.
-   * With a log it is refused like any proposal to a follower.
+   * The first member's own join command. With an empty log the member becomes leader of term 0
+   * without an election; otherwise this is an ordinary proposal.
    */
   | { readonly kind: 'bootstrap'; readonly command: Command; readonly requestId: RequestId }
   | { readonly kind: 'election-due' }
   /**
-   * The peer's ticker ticked. While an answer is outstanding one tick is kept and acted upon as
-   * soon as the answer or failure is there; further ticks are dropped.
+   * A tick of the peer's heartbeat ticker. While an RPC is in flight, one tick is held until it
+   * completes and further ticks are dropped.
    */
   | { readonly kind: 'heartbeat-due'; readonly peer: string }
   | {
@@ -45,21 +46,21 @@ export type RaftInput =
       readonly attempt: Attempt
       readonly reply: AppendReply
     } & AppendOutcome)
-  /** No answer, or none with status 200. */
+  /** No response, or a status other than 200. */
   | ({
       readonly kind: 'append-failed'
       readonly peer: string
       readonly attempt: Attempt
     } & AppendOutcome)
   | { readonly kind: 'vote-request'; readonly requestId: RequestId; readonly message: VoteRequest }
-  /** `term` is that of the request that is answered. */
+  /** `term` is the term of the request. */
   | {
       readonly kind: 'vote-reply'
       readonly peer: string
       readonly term: number
       readonly reply: VoteReply
     }
-  /** Changes nothing: votes are not asked for again within a round. */
+  /** Ignored: vote requests are not retried within an election. */
   | { readonly kind: 'vote-failed'; readonly peer: string; readonly term: number }
   | {
       readonly kind: 'snapshot-request'
@@ -77,7 +78,6 @@ export type RaftInput =
       readonly attempt: Attempt
       readonly reply: SnapshotReply | SnapshotRecoveryReply
     }
-  /** No answer; prints nothing. */
   | { readonly kind: 'snapshot-failed'; readonly peer: string; readonly attempt: Attempt }
-  /** `ticket` 0: nobody waits for the outcome. */
+  /** `requestId` is 0 if no client waits for the result. */
   | { readonly kind: 'propose'; readonly command: Command; readonly requestId: RequestId }

@@ -7,15 +7,14 @@ import { startHeartbeat } from './progress.ts'
 import { emit, type GoRaft } from './raft.ts'
 import { becomeLeader } from './role.ts'
 
-/** What every elected leader commits first, so that older entries can be committed. */
+/** A new leader's first entry. Committing it also commits the entries of earlier terms. */
 export const NOP_COMMAND: Command = {
   name: 'raft:nop',
   digest: fold32(0, hashText('raft:nop')),
 }
 
 /**
- * Begins to lead: believes every peer to hold the whole log, starts the heartbeats and appends a
- * `raft:nop`.
+ * Starts the heartbeats, assuming that every peer has the whole log, and appends a `raft:nop`.
  *
  * Source: etcd v0.4.9, goraft, server.go, leaderLoop.
  */
@@ -28,7 +27,7 @@ export function startLeading(raft: GoRaft, nowUs: number): void {
 }
 
 /**
- * The founder's join of itself: leads term 0 at once. The join stands before the `raft:nop`.
+ * Makes the first member the leader of term 0. Its join command precedes the `raft:nop`.
  *
  * Source: etcd v0.4.9, goraft, server.go, followerLoop.
  */
@@ -48,8 +47,8 @@ export function bootstrap(
 }
 
 /**
- * Appends a command to the leader's log. It is sent with the next tick of every peer; alone, it is
- * committed at once.
+ * Appends a command to the leader's log. Each peer receives it with its next heartbeat; a leader
+ * without peers commits it immediately.
  *
  * Source: etcd v0.4.9, goraft, server.go, processCommand.
  */

@@ -3,9 +3,8 @@ import { emit, type GoRaft } from './raft.ts'
 import { sendFinalAppend } from './replicate.ts'
 
 /**
- * Adds a peer when the owner applies a join: the quorum rises at once, and a leader starts to send
- * to it, one interval later and from the very beginning of the log. Adding oneself or a known peer
- * changes nothing.
+ * Called when a join command is applied. The quorum grows immediately, and a leader starts
+ * replicating from the beginning of its log. Does nothing for this member or a known peer.
  *
  * Source: etcd v0.4.9, goraft, server.go, AddPeer.
  */
@@ -18,11 +17,11 @@ export function addPeer(raft: GoRaft, name: string, nowUs: number): void {
 }
 
 /**
- * Drops a peer when the owner applies a removal: the quorum falls at once; a leader sends it one
- * more append, so that it learns of its removal. It stays counted as synced, as in the original.
- * Removing oneself or an unknown name changes nothing.
+ * Called when a remove command is applied. The quorum shrinks immediately, and a leader sends a
+ * final append so that the peer learns of its removal. As in goraft, the peer stays in `synced`.
+ * Does nothing for this member or an unknown name.
  *
- * Source: etcd v0.4.9, goraft, server.go, RemovePeer, and peer.go, heartbeat.
+ * Source: etcd v0.4.9, goraft, server.go, RemovePeer; peer.go, heartbeat.
  */
 export function removePeer(raft: GoRaft, name: string): void {
   const progress = raft.peers.get(name)

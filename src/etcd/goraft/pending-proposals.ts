@@ -1,18 +1,15 @@
 import type { RequestId } from './effect.ts'
 
-/** Somebody who waits for an entry. */
+/** A request that waits for the log entry at `index` to be applied. */
 export interface PendingProposal {
   readonly index: number
   readonly requestId: RequestId
 }
 
-/**
- * Who waits for entries, by ascending index, at most one for each. A list: a map that one entry
- * after the other enters and leaves builds itself anew each time, and few wait at once.
- */
+/** Sorted by index, with at most one per index. An array, because few are pending at a time. */
 export type PendingProposals = PendingProposal[]
 
-/** Notes who waits for the entry at `index`, instead of whoever waited there before. */
+/** Replaces any proposal that is pending at the same index. */
 export function addProposal(
   proposals: PendingProposals,
   index: number,
@@ -23,7 +20,6 @@ export function addProposal(
   proposals.splice(before, replaced, { index, requestId })
 }
 
-/** Takes the ticket that waits for the entry at `index`; undefined when nobody waits. */
 export function removeProposal(proposals: PendingProposals, index: number): RequestId | undefined {
   if (proposals.length === 0) return undefined
   const position = proposals.findIndex((proposal) => proposal.index >= index)
@@ -31,7 +27,9 @@ export function removeProposal(proposals: PendingProposals, index: number): Requ
   return proposals.splice(position, 1)[0]?.requestId
 }
 
-/** Takes the tickets from one index to another, both included, in their order. */
+/**
+ * Removes the proposals from `from` to `to` inclusive, and returns their request IDs in log order.
+ */
 export function removeProposals(
   proposals: PendingProposals,
   from: number,

@@ -1,6 +1,6 @@
 import { emit, type GoRaft, type Progress } from './raft.ts'
 
-/** What is known about a peer that was just added: nothing, so it gets the whole log. */
+/** A new peer is assumed to have an empty log. */
 export function createProgress(nowUs: number): Progress {
   return {
     prevLogIndex: 0,
@@ -14,7 +14,7 @@ export function createProgress(nowUs: number): Progress {
   }
 }
 
-/** Starts the ticker of a peer; its first append leaves one interval later. */
+/** The first append is sent one heartbeat interval later. */
 export function startHeartbeat(
   raft: GoRaft,
   peer: string,
@@ -28,7 +28,7 @@ export function startHeartbeat(
   emit(raft, { kind: 'start-heartbeat', peer })
 }
 
-/** Notes that the peer was reached: its warnings begin anew. */
+/** Updates the peer's last activity and resets the backoff of its timeout warnings. */
 export function recordContact(progress: Progress, nowUs: number): void {
   progress.lastActivityUs = nowUs
   progress.missed = 0

@@ -1,3 +1,16 @@
+/**
+ * The Raft of etcd 0.4, with the behaviour of goraft as vendored in etcd v0.4.9.
+ *
+ * `GoRaft` is the state of one member, as plain data. It does no I/O and reads no clock. The
+ * *driver* (`v04/raft/raft-driver.ts`) passes each `RaftInput` to `step`, performs the effects from
+ * `takeEffect`, and applies the entries from `nextCommitted`. The decisions that matter for safety
+ * are in `GoRaftRules`, where an injected bug can replace them.
+ *
+ * goraft differs from the Raft paper, and this folder reproduces the differences: the term and the
+ * vote are not persisted, entries are sent only with heartbeats, followers truncate matching
+ * entries, and the election restriction is stricter. etcd 2 and later use `../raft` instead.
+ */
+
 import { present } from '../../base/assert.ts'
 import type { GoRaftRules } from './bug-hooks.ts'
 import type { Attempt, Effect, RaftState, RequestId } from './effect.ts'
@@ -6,96 +19,93 @@ import { appendEntry, cloneLog, createLog, entryAt, type RaftLog } from './log.t
 import type { AppendReply, AppendRequest, LogEntry } from './message.ts'
 import { type PendingProposals, removeProposal } from './pending-proposals.ts'
 
-/** What a member is made of; never changes. */
 export interface RaftSettings {
   readonly name: string
   readonly rules: GoRaftRules
-  /** Whole microseconds between two appends to a peer; etcd's default is 50 000. */
+  /** Interval between appends to a peer. etcd's default is 50 ms. */
   readonly heartbeatUs: number
-  /** T in whole microseconds: election timers are drawn from [T, 2T). Default 200 000. */
+  /** The election timeout T: timers are drawn from [T, 2T). etcd's default is 200 ms. */
   readonly electionUs: number
 }
 
-/** What the disk kept: neither term nor vote are ever written. */
+/** The state that survives a restart. It includes neither the term nor the vote. */
 export interface PersistedState {
-  /** The log file in order; its first entry is the one behind `startIndex`. */
+  /** The log file, starting at `startIndex + 1`. */
   readonly entries: readonly LogEntry[]
-  /** Last index that was compacted away, and its term; 0 and 0 without compaction. */
+  /** Last compacted index; 0 if the log was never compacted. */
   readonly startIndex: number
   readonly startTerm: number
-  /** Index of the loaded snapshot, whose entries are not applied again; 0 without one. */
+  /** Index of the loaded snapshot, or 0. Entries up to it are not applied again. */
   readonly snapshotIndex: number
-  /** From the conf file; may lag far behind what was really committed. */
+  /** From the `conf` file, which can lag far behind the real commit index. */
   readonly commitIndex: number
 }
 
-/** What a leader knows about one peer. Meaningless while this member does not lead. */
+/** The leader's replication state for one peer. Unused in other roles. */
 export interface Progress {
-  /** What the peer is believed to hold. */
+  /** The last index that the peer is believed to hold. */
   prevLogIndex: number
-  /** The append whose outcome is outstanding; 0: none. */
+  /** The RPC in flight, or 0. There is at most one per peer. */
   inflight: Attempt
-  /** The request sent last; sent again as it is while nothing changed. */
+  /** The latest append. An identical heartbeat reuses this object. */
   lastRequest: AppendRequest | undefined
-  /** A tick came while an outcome was outstanding. */
+  /** The heartbeat ticker fired while an RPC was in flight. */
   tickPending: boolean
-  /** When it was last reached, or when the heartbeats to it began. Microseconds, monotonic. */
+  /** Monotonic time of the last response, or of the start of the heartbeats. */
   lastActivityUs: number
-  /** Failures since the peer was last reached, without those that printed a line except the first. */
+  /** The failure count shown in timeout warnings; see `recordFailure`. */
   missed: number
   backoffSeconds: number
   nextWarningUs: number
 }
 
-/** A leader that has learnt of a higher term, and waits for its calls to end. */
+/** State of a leader that has seen a higher term and waits for its RPCs to complete. */
 export interface SteppingDown {
-  /** Peers whose call is under way, each with whether it is the last one. */
+  /** Peers with an RPC in flight. The value is true if no further RPC can follow. */
   readonly rpcs: Map<string, boolean>
-  /** What waits until then, in order; the first one told of the term. */
+  /** Deferred inputs in arrival order. The first one carried the higher term. */
   readonly inputs: RaftInput[]
 }
 
-/** State of one member. Its owner may read it; only the functions of this folder change it. */
+/** The state of one member. The driver may read it; only this folder modifies it. */
 export interface GoRaft {
   readonly settings: RaftSettings
   state: RaftState
   term: number
-  /** Empty: nobody. */
+  /** Empty if the member has not voted in this term. */
   votedFor: string
-  /** Empty: unknown. */
+  /** Empty if unknown. */
   leader: string
   log: RaftLog
-  /** Up to here `nextCommitted` gave the entries to the owner. */
+  /** The last index that `nextCommitted` has returned. etcd reports this as its commit index. */
   commitIndex: number
-  /** Up to here entries are committed; never below `commitIndex`. */
+  /** The highest index known to be committed; at least `commitIndex`. */
   commitTarget: number
-  /** Commit index of the last snapshot, or at the start of this process. */
+  /** The commit index at the last snapshot, or at start-up. */
   snapshotIndex: number
-  /** Votes of the present round, own one included. */
+  /** Votes received in the current election, including the member's own. */
   voteCount: number
-  /** Members that acknowledged an entry of the current term, self included. */
+  /** Members known to hold an entry of the current term, including the leader. */
   synced: Set<string>
   peers: Map<string, Progress>
-  /** Removed peers whose last append waits for the outcome of the one before. */
+  /** Removed peers whose final append waits for the RPC in flight. */
   removedPeers: Map<string, Progress>
-  /** While it waits for the end of its calls; null otherwise. */
   steppingDown: SteppingDown | null
-  /** Who waits for the entry at an index. */
   readonly proposals: PendingProposals
-  /** How many appends were sent. */
+  /** The last `Attempt` number used. */
   attempts: number
-  /** When the election timer was last armed. */
+  /** When the election timer was last reset. */
   armedUs: number
-  /** No further `heartbeat-near-timeout` before this time. */
+  /** Earliest time of the next `heartbeat-near-timeout`. */
   nextLateWarningUs: number
-  /** Answered last; answered again as it is while nothing changed. */
+  /** The latest append reply. An identical reply reuses this object. */
   lastReply: AppendReply | undefined
-  /** Effects that were not taken yet, from `effectPosition` on. */
+  /** Queue of effects; `effectPosition` is its head. */
   effects: Effect[]
   effectPosition: number
 }
 
-/** A member with an empty log, in term 0, that has not been started. */
+/** Creates a member in term 0 with an empty log. It runs after a `start` input. */
 export function createRaft(settings: RaftSettings): GoRaft {
   return restoreRaft(settings, {
     entries: [],
@@ -107,9 +117,8 @@ export function createRaft(settings: RaftSettings): GoRaft {
 }
 
 /**
- * A member as it finds itself after a restart: in the term of its last entry, its vote forgotten,
- * not yet started. Entries up to the commit index of the conf file come out of `nextCommitted`:
- * the owner applies them, and adds the peers they name, before it starts the member.
+ * Restores a member from disk, in the term of its last entry and without a vote. Before starting
+ * it, the driver applies the entries from `nextCommitted`, which adds the peers.
  *
  * Source: etcd v0.4.9, goraft, server.go, Init.
  */
@@ -142,7 +151,7 @@ export function restoreRaft(settings: RaftSettings, persisted: PersistedState): 
   }
 }
 
-/** A copy that shares only immutable values: settings, entries, messages, effects. */
+/** The copy shares only immutable values: settings, entries, messages and effects. */
 export function cloneRaft(raft: GoRaft): GoRaft {
   return {
     ...raft,
@@ -167,44 +176,41 @@ function cloneProgress(peers: ReadonlyMap<string, Progress>): Map<string, Progre
 }
 
 /**
- * Takes the next effect; undefined when all are taken. Call it after every input and after every
- * applied entry until it gives nothing: effects must be carried out in this order.
+ * Dequeues an effect. The driver drains the queue after each input and after each applied entry.
  */
 export function takeEffect(raft: GoRaft): Effect | undefined {
   const effect = raft.effects[raft.effectPosition]
   if (effect !== undefined) {
     raft.effectPosition += 1
   } else {
-    // Setting the length would have the engine look after the array, for one or two effects.
+    // For the usual one or two effects, popping is faster in V8 than setting the length.
     for (; raft.effectPosition > 0; raft.effectPosition -= 1) raft.effects.pop()
   }
   return effect
 }
 
 /**
- * Takes the next committed entry, moving `commitIndex` by one; undefined when there is none. The
- * owner applies it, answers its ticket, takes the effects and asks again: so the answer to a write
- * shows its own index even when later entries commit in the same step.
+ * Returns the next entry to apply, if any, and advances `commitIndex` to it. Advancing one entry at
+ * a time lets the response to a write show its own index when several entries commit together.
  *
  * Source: etcd v0.4.9, goraft, log.go, setCommitIndex.
  */
 export function nextCommitted(raft: GoRaft): LogEntry | undefined {
   if (raft.commitIndex === raft.commitTarget) return undefined
   raft.commitIndex += 1
-  return present(entryAt(raft.log, raft.commitIndex), 'committed entries stand in the log')
+  return present(entryAt(raft.log, raft.commitIndex), 'a committed entry must be in the log')
 }
 
-/** Takes the ticket that waits for the entry at `index`; undefined when nobody waits. */
+/** Removes the proposal that is pending at `index`, if any, and returns its request ID. */
 export function takeProposal(raft: GoRaft, index: number): RequestId | undefined {
   return removeProposal(raft.proposals, index)
 }
 
-/** When the peer was last reached, for the removal of inactive members; undefined if unknown. */
+/** When the peer last responded; undefined for an unknown peer. Used to remove inactive members. */
 export function lastActivityUs(raft: GoRaft, peer: string): number | undefined {
   return raft.peers.get(peer)?.lastActivityUs
 }
 
-/** Adds an effect behind those that wait. For the files of this folder. */
 export function emit(raft: GoRaft, effect: Effect): void {
   raft.effects.push(effect)
 }

@@ -7,8 +7,8 @@ import { emit, type GoRaft } from './raft.ts'
 import { changeState, disarmElection } from './role.ts'
 
 /**
- * Answers whether this member wants a snapshot: not if its log holds what the snapshot ends with.
- * Whoever wants one waits for it, without an election timer. Only followers are heard.
+ * Handles the offer of a snapshot. A follower accepts unless its log has the snapshot's last entry,
+ * and then waits for the snapshot without an election timer.
  *
  * Source: etcd v0.4.9, goraft, server.go, processSnapshotRequest and followerLoop.
  */
@@ -22,7 +22,7 @@ export function handleSnapshotRequest(
     return
   }
   const { lastIndex, lastTerm } = message
-  // What is compacted away counts as not there, the last of it included.
+  // The entry at `startIndex` counts as missing, although its term is known.
   const isHeld = lastIndex > raft.log.startIndex && termAt(raft.log, lastIndex) === lastTerm
   if (!isHeld) {
     disarmElection(raft)
@@ -32,8 +32,8 @@ export function handleSnapshotRequest(
 }
 
 /**
- * Takes a snapshot over: state, members, term and the place in the log are the leader's then. Only
- * an append of a higher term makes this member a follower with an election timer again.
+ * Installs a snapshot with its members and term. The member stays in the snapshotting state until
+ * it sees a higher term.
  *
  * Source: etcd v0.4.9, goraft, server.go, processSnapshotRecoveryRequest and snapshotLoop.
  */
@@ -55,7 +55,7 @@ export function handleSnapshotRecovery(
   if (lastIndex >= raft.log.lastIndex) raft.log = createLog(lastIndex, lastTerm)
   else compactLog(raft.log, lastIndex)
   raft.log.startTerm = lastTerm
-  // Entries carry who waits for them: with the entries they are gone, and those clients hang.
+  // As in goraft, clients that wait for the replaced entries never get a response.
   removeProposals(raft.proposals, 0, lastIndex)
   emit(raft, { kind: 'recover', message })
   for (const member of message.members) addPeer(raft, member, nowUs)

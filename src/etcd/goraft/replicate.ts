@@ -5,13 +5,11 @@ import { recordContact } from './progress.ts'
 import { emit, type GoRaft, type Progress } from './raft.ts'
 import { adoptTerm, armElection, panic, quorumOf } from './role.ts'
 
-/** Entries in one append, unless it begins at the very start of the log. Source: goraft. */
+/** Does not apply to an append that starts at the beginning of the log. */
 const MAX_ENTRIES_PER_APPEND = 2000
 
-/** Back-off of heartbeat warnings stops rising here. Source: goraft. */
 const MAX_BACKOFF_SECONDS = 15
 
-/** A tick: sends one append, or keeps the tick while an outcome is outstanding. */
 export function handleHeartbeatDue(raft: GoRaft, peer: string): void {
   if (raft.state !== 'leader') return
   const progress = raft.peers.get(peer)
@@ -21,9 +19,9 @@ export function handleHeartbeatDue(raft: GoRaft, peer: string): void {
 }
 
 /**
- * Sends everything behind the peer's last known index.
+ * Sends the entries after the peer's `prevLogIndex`, or offers a snapshot if they are compacted.
  *
- * Source: etcd v0.4.9, goraft, peer.go, flush, and log.go, getEntriesAfter.
+ * Source: etcd v0.4.9, goraft, peer.go, flush; log.go, getEntriesAfter.
  */
 export function sendAppend(raft: GoRaft, peer: string, progress: Progress): void {
   const { log } = raft
@@ -42,7 +40,6 @@ export function sendAppend(raft: GoRaft, peer: string, progress: Progress): void
   emit(raft, { kind: 'send-append', peer, attempt, message })
 }
 
-/** Numbers what is sent next; its outcome is outstanding from now on. */
 function beginAttempt(raft: GoRaft, progress: Progress): Attempt {
   raft.attempts += 1
   progress.inflight = raft.attempts
@@ -51,8 +48,8 @@ function beginAttempt(raft: GoRaft, progress: Progress): Attempt {
 }
 
 /**
- * Handles the answer to an offered or a sent snapshot: whoever wants it gets it at once, and appends
- * go on behind it. Whoever does not is offered it again at the next tick.
+ * Handles the reply to a snapshot offer or transfer. An accepted offer is followed by the transfer
+ * immediately; a declined one is repeated on the next tick.
  *
  * Source: etcd v0.4.9, goraft, peer.go, sendSnapshotRequest and sendSnapshotRecoveryRequest.
  */
@@ -74,7 +71,7 @@ export function handleSnapshotReply(
   sendPending(raft, peer, progress)
 }
 
-/** Handles a snapshot without an answer: no line is due, and it is offered again. */
+/** Unlike a failed append, a failed snapshot RPC produces no warning. */
 export function handleSnapshotFailed(
   raft: GoRaft,
   from: { readonly peer: string; readonly attempt: Attempt },
@@ -83,7 +80,7 @@ export function handleSnapshotFailed(
   if (progress !== undefined) sendPending(raft, from.peer, progress)
 }
 
-/** The next request to a peer; the very same object while nothing changed. */
+/** Builds the next append, reusing the previous heartbeat if nothing has changed. */
 function appendMessage(raft: GoRaft, progress: Progress): AppendRequest {
   const { log, term, commitTarget: commitIndex } = raft
   const { prevLogIndex, lastRequest } = progress
@@ -109,9 +106,10 @@ function appendMessage(raft: GoRaft, progress: Progress): AppendRequest {
 }
 
 /**
- * Handles the answer to an append. Answers to anything but the outstanding one are lost.
+ * Updates the peer's progress and the commit index. Ignores a reply to any RPC but the one in
+ * flight.
  *
- * Source: etcd v0.4.9, goraft, peer.go, sendAppendEntriesRequest, and server.go,
+ * Source: etcd v0.4.9, goraft, peer.go, sendAppendEntriesRequest; server.go,
  * processAppendEntriesResponse.
  */
 export function handleAppendReply(
@@ -136,7 +134,6 @@ export function handleAppendReply(
   sendPending(raft, from.peer, progress)
 }
 
-/** Handles an append without an answer. */
 export function handleAppendFailed(
   raft: GoRaft,
   from: { readonly peer: string; readonly attempt: Attempt },
@@ -149,10 +146,10 @@ export function handleAppendFailed(
   sendPending(raft, peer, progress)
 }
 
-/** Notes that a peer did not answer: a line is due at first, then after 2, 4, 8, 15 s. */
+/** Counts a failed append. Warns on the first failure, then after 2, 4, 8 and every 15 seconds. */
 export function recordFailure(raft: GoRaft, peer: string, progress: Progress, nowUs: number): void {
-  // The failure that prints a line is not counted itself, except the first one: this gives the
-  // measured 1, 40, 119 of a refusing peer (a failure every 50 ms).
+  // A failure that triggers a warning is not counted, except for the first. This reproduces the
+  // counts recorded for a peer that refuses connections: 1, 40, 119.
   if (progress.missed === 0 || nowUs < progress.nextWarningUs) progress.missed += 1
   if (nowUs >= progress.nextWarningUs) {
     progress.backoffSeconds = Math.min(2 * progress.backoffSeconds, MAX_BACKOFF_SECONDS)
@@ -162,7 +159,7 @@ export function recordFailure(raft: GoRaft, peer: string, progress: Progress, no
   }
 }
 
-/** The progress whose outstanding append this is the outcome of; undefined when it is not. */
+/** Marks an RPC as complete and returns its peer's progress; undefined if it was not in flight. */
 function completeAttempt(raft: GoRaft, peer: string, attempt: Attempt): Progress | undefined {
   if (raft.state !== 'leader' || attempt === 0) return undefined
   const removedPeers = raft.removedPeers.get(peer)
@@ -172,7 +169,9 @@ function completeAttempt(raft: GoRaft, peer: string, attempt: Attempt): Progress
   return progress
 }
 
-/** Sends the kept tick's append, or the last one to a removed peer. */
+/**
+ * Sends the append that waited for the previous RPC: a held tick, or a removed peer's final one.
+ */
 function sendPending(raft: GoRaft, peer: string, progress: Progress): void {
   if (raft.removedPeers.get(peer) === progress) {
     raft.removedPeers.delete(peer)
@@ -183,13 +182,12 @@ function sendPending(raft: GoRaft, peer: string, progress: Progress): void {
   }
 }
 
-/** Sends the last append to a peer that was removed, at once or after the outstanding one. */
 export function sendFinalAppend(raft: GoRaft, peer: string, progress: Progress): void {
   if (progress.inflight !== 0) raft.removedPeers.set(peer, progress)
   else sendAppend(raft, peer, progress)
 }
 
-/** Learns from an answer what the peer holds. True when it holds an entry of the current term. */
+/** Updates `prevLogIndex`. Returns true if the peer acknowledged an entry of the current term. */
 function recordReply(raft: GoRaft, progress: Progress, reply: AppendReply): boolean {
   const { rules } = raft.settings
   const request = progress.lastRequest
@@ -204,9 +202,7 @@ function recordReply(raft: GoRaft, progress: Progress, reply: AppendReply): bool
     })
     return false
   }
-  const { entries } = request
-  // Asking an empty list for place -1 is slow, and most requests are empty.
-  const last = entries.length === 0 ? undefined : entries[entries.length - 1]
+  const last = request.entries.at(-1)
   if (last === undefined) return false
   progress.prevLogIndex = last.index
   return rules.countsAsSynced(last.term, raft.term)
@@ -221,6 +217,6 @@ function advanceCommit(raft: GoRaft): void {
     syncedCount: raft.synced.size,
     quorum: quorumOf(raft),
   })
-  // A peer may claim to hold more than the leader does.
+  // A rejection can move a peer's `prevLogIndex` beyond the end of the leader's log.
   raft.commitTarget = Math.max(raft.commitTarget, Math.min(index, raft.log.lastIndex))
 }

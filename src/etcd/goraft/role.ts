@@ -4,12 +4,11 @@ import { emit, type GoRaft } from './raft.ts'
 const ARM: Effect = { kind: 'arm-election' }
 const DISARM: Effect = { kind: 'disarm-election' }
 
-/** How many members decide at present. */
 export function quorumOf(raft: GoRaft): number {
   return raft.settings.rules.quorum(raft.peers.size + 1)
 }
 
-/** Restarts the election timer. */
+/** Starts or resets the election timer. */
 export function armElection(raft: GoRaft, nowUs: number): void {
   raft.armedUs = nowUs
   emit(raft, ARM)
@@ -46,7 +45,7 @@ export function becomeLeader(raft: GoRaft): void {
   raft.synced.clear()
 }
 
-/** Becomes a follower in a higher term. The caller arms the election timer. */
+/** Becomes a follower in a higher term. The caller resets the election timer. */
 export function adoptTerm(raft: GoRaft, term: number, leader: string): void {
   becomeFollower(raft)
   raft.term = term
@@ -55,7 +54,7 @@ export function adoptTerm(raft: GoRaft, term: number, leader: string): void {
   changeLeader(raft, leader)
 }
 
-/** Ends all heartbeats; outcomes that are still outstanding will be ignored. */
+/** The results of RPCs still in flight will be ignored. */
 function stopHeartbeats(raft: GoRaft): void {
   for (const [peer, progress] of raft.peers) {
     progress.inflight = 0
@@ -65,14 +64,13 @@ function stopHeartbeats(raft: GoRaft): void {
   raft.removedPeers.clear()
 }
 
-/** Ends the member for good. Source: etcd v0.4.9, goraft, server.go, Stop. */
 export function stop(raft: GoRaft): void {
   if (raft.state === 'leader') stopHeartbeats(raft)
   if (raft.state !== 'stopped') disarmElection(raft)
   changeState(raft, 'stopped')
 }
 
-/** The process dies: nothing after this is handled. */
+/** Stops the member without the usual effects: the process is about to exit. */
 export function panic(raft: GoRaft, message: string): void {
   raft.state = 'stopped'
   emit(raft, { kind: 'panic', message })

@@ -2,7 +2,10 @@ import type { RaftInput } from './input.ts'
 import type { GoRaft } from './raft.ts'
 import { recordFailure, sendAppend } from './replicate.ts'
 
-/** Whether an input waits because this leader steps down, or has it begin to. */
+/**
+ * Returns true if the input must go through `deferInput`. Begins a step-down if the input shows a
+ * higher term to a leader with RPCs in flight.
+ */
 export function shouldDefer(raft: GoRaft, input: RaftInput): boolean {
   if (raft.steppingDown !== null) return true
   if (raft.state !== 'leader' || !hasHigherTerm(raft, input)) return false
@@ -31,14 +34,14 @@ function hasHigherTerm({ term, peers, settings }: GoRaft, input: RaftInput): boo
 }
 
 /**
- * Takes an input of a leader that steps down. Before anything else it stops its heartbeats, and each of
- * them stops only when its call has ended: until then nothing is handled and nobody is answered.
+ * Handles an input during a step-down. goraft stops its heartbeats first, and each stops only when
+ * its RPC completes. Until then the member handles no input and responds to no request.
  *
- * Departure: upstream asks one heartbeat after the other to stop; here all are asked at once.
+ * Departure: goraft stops the heartbeats one after another; here they all stop concurrently.
  *
- * @returns What can be handled now, in order: nothing until the last call has ended.
+ * @returns The deferred inputs once the last RPC has completed; until then, none.
  *
- * Source: etcd v0.4.9, goraft, server.go, updateCurrentTerm, and peer.go, heartbeat; measured.
+ * Source: etcd v0.4.9, goraft, server.go, updateCurrentTerm; peer.go, heartbeat.
  */
 export function deferInput(raft: GoRaft, input: RaftInput, nowUs: number): readonly RaftInput[] {
   const { steppingDown } = raft
@@ -75,9 +78,10 @@ function completeRpc(
 }
 
 /**
- * Whether it is chance that decides if the heartbeat of a peer stops after its call, or goes on once more.
+ * Returns true if the peer's heartbeat has both a tick and a stop request pending. Go's `select`
+ * picks one at random, so the driver draws `tickBeforeStop`.
  *
- * Departure: upstream can go on several times; no more than two calls were ever measured.
+ * Departure: in goraft the tick can win repeatedly; here at most once, as in all recordings.
  */
 export const tickRacesStop = ({ steppingDown, peers }: GoRaft, peer: string): boolean =>
   steppingDown?.rpcs.get(peer) === false && peers.get(peer)?.tickPending === true

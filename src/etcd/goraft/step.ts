@@ -16,10 +16,10 @@ import { armElection, changeState, stop } from './role.ts'
 import { deferInput, shouldDefer } from './step-down.ts'
 
 /**
- * Handles one input. Afterwards the owner takes all effects, then applies what is committed:
- * `takeEffect` until it gives nothing; `nextCommitted`, apply, `takeEffect` until nothing; again.
+ * Handles one input. The driver then drains `takeEffect`, and applies each entry from
+ * `nextCommitted`, draining the effects again after each.
  *
- * @param nowUs Monotonic time of this member's machine in whole microseconds; never decreases.
+ * @param nowUs - The machine's monotonic clock.
  */
 export function step(raft: GoRaft, input: RaftInput, nowUs: number): void {
   if (!shouldDefer(raft, input)) {
@@ -85,7 +85,6 @@ function handle(raft: GoRaft, input: RaftInput, nowUs: number): void {
   }
 }
 
-/** Source: etcd v0.4.9, goraft, server.go, Start. */
 function start(raft: GoRaft, nowUs: number): void {
   if (raft.state !== 'initialized') return
   raft.snapshotIndex = Math.max(raft.snapshotIndex, raft.commitIndex)

@@ -1,16 +1,20 @@
-/** What a platform's metadata service tells of a machine. */
+/** A machine's attributes according to its platform's metadata service. */
 export interface MachineMetadata {
-  /** Null: the platform tells none. */
+  /** Null if the platform does not provide the address. */
   readonly privateIpv4: string | null
   readonly publicIpv4: string | null
   readonly hostname: string
 }
 
-/** The unit that asks for metadata, and the two names of the file that it writes. */
+/** The unit that runs Afterburn, which writes instance metadata to an environment file. */
 export const METADATA_UNIT = 'coreos-metadata.service'
+/** The current and the legacy path of that environment file. */
 export const METADATA_FILES = ['/run/metadata/flatcar', '/run/metadata/coreos'] as const
 
-/** Each platform's variables by the name of its datasource, without the `COREOS_` before them. */
+/**
+ * Variables by datasource, without the `COREOS_` prefix. The values `private`, `public` and `host`
+ * are placeholders for the machine's attributes.
+ */
 const PLATFORMS: ReadonlyMap<string, string> = new Map([
   [
     'ec2-metadata-service',
@@ -30,25 +34,25 @@ const PLATFORMS: ReadonlyMap<string, string> = new Map([
   ],
 ])
 
-/** The names that are reserved for a site's own program. */
+/** Variables reserved for a user-supplied metadata agent. */
 const CUSTOM = 'CUSTOM_PRIVATE_IPV4=private CUSTOM_PUBLIC_IPV4=public CUSTOM_HOSTNAME=host'
 
-/** The kernel command line of a machine as far as conditions look at it; empty on other platforms. */
+/**
+ * Returns the OEM ID argument, the only one that conditions test here; empty on unknown platforms.
+ */
 export function kernelCommandLine(datasource: string): string {
   const id = PLATFORMS.get(datasource)?.split('_')[0]
   return id === undefined ? '' : `flatcar.oem.id=${id.toLowerCase()}`
 }
 
-/** Programs that are Afterburn itself; whatever else a drop-in names is taken for a site's own. */
+/** Afterburn's program names. Any other program is treated as a user-supplied agent. */
 const AGENTS = new Set(['coreos-metadata', 'afterburn'])
 
 /**
- * The file that the metadata unit's program writes; undefined when it knows no such platform.
+ * Returns the environment file that `program` writes, or undefined if Afterburn does not support
+ * the platform. Only a user-supplied agent writes `COREOS_CUSTOM_*`. Missing addresses are omitted.
  *
- * Afterburn never writes a name of `COREOS_CUSTOM_*`: those are what a site's own program writes, which a
- * drop-in puts in its place. What the platform does not tell is left out.
- *
- * Source: Afterburn 5.4, providers and docs/usage/attributes.md; coreos-metadata.service of Flatcar.
+ * Source: Afterburn 5.4, docs/usage/attributes.md; Flatcar's coreos-metadata.service.
  */
 export function metadataFile(
   program: string,
@@ -67,7 +71,7 @@ export function metadataFile(
   return lines?.join('')
 }
 
-/** The variables that `metadataFile` may write; none for a platform that is not known. */
+/** Lists the variables that `metadataFile` can write; empty for an unsupported platform. */
 export function metadataNames(program: string, datasource: string): readonly string[] {
   return (variablesOf(program, datasource) ?? []).map(([name]) => name)
 }
@@ -83,7 +87,10 @@ function variablesOf(
   })
 }
 
-/** Whether a machine meets `ConditionKernelCommandLine=`: all plain ones, and one of those with a bar. */
+/**
+ * Evaluates `ConditionKernelCommandLine=`: all regular conditions must hold, and at least one
+ * triggering condition (prefix `|`) if there are any.
+ */
 export function meetsConditions(conditions: readonly string[], commandLine: string): boolean {
   const words = new Set(commandLine.split(' '))
   const isMet = (condition: string): boolean => {

@@ -2,33 +2,33 @@ import { parseEnvironmentFile } from './environment-file.ts'
 import { resolveSpecifiers, type Specifiers } from './specifiers.ts'
 import { expandWord, splitWords, wordsWithUnknownEscapes } from './words.ts'
 
-/** One command of `ExecStart=`, with its variables still in it. */
+/** One command of `ExecStart=` or `ExecStartPre=`, before variable expansion. */
 export interface CommandLine {
-  /** Absolute, or a bare name. */
+  /** An absolute path or a bare program name. */
   readonly path: string
-  /** Last part of the path: "etcd", "fleetd". */
+  /** The base name of `path`, such as "etcd". */
   readonly program: string
   readonly words: readonly string[]
-  /** A dash stands before it: whatever it ends with is success. */
+  /** The command has the `-` prefix: its exit status is ignored. */
   readonly mayFail: boolean
 }
 
-/** A command as it is run, once its variables are known. */
+/** A command after variable expansion, ready to run. */
 export interface Command extends Pick<CommandLine, 'path' | 'program'> {
   readonly args: readonly string[]
   readonly environment: ReadonlyMap<string, string>
 }
 
-/** What a setting gives, with what systemd prints of it. */
+/** The values of a setting, and the warnings that systemd logs while parsing it. */
 export interface Parsed<Value> {
   readonly values: readonly Value[]
   readonly problems: readonly string[]
 }
 
 /**
- * The commands of an `ExecStart=` that is not empty: a semicolon on its own stands between two.
+ * Parses a non-empty `ExecStart=` value. A lone semicolon separates commands.
  *
- * Source: systemd 252 (run), core/load-fragment.c, config_parse_exec.
+ * Source: systemd 252, systemd.service(5), "Command lines".
  */
 export function parseCommands(
   value: string,
@@ -79,12 +79,12 @@ function validatePath(path: string, value: string): string | undefined {
 }
 
 /**
- * A command as it is run at this moment; undefined when a file of variables is missing that must be there.
- * These files are read at each start, and override what `Environment=` says.
+ * Expands the variables of a command. `EnvironmentFile=` is read at every start and overrides
+ * `Environment=`. Returns undefined if a required environment file is missing.
  *
- * @param files Path to content, of everything on the machine that was not shipped with it.
+ * @param files - The machine's files by path.
  *
- * Source: systemd 252 (run).
+ * Source: systemd 252, systemd.exec(5), "Environment".
  */
 export function expandCommand(
   { path, program, words }: CommandLine,

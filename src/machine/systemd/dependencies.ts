@@ -1,17 +1,17 @@
 import { findUnit, isUp, type Job, log, type Supervisor, type Unit } from './state.ts'
 import { loadUnit } from './unit.ts'
 
-/** The jobs that one request comes to, in the order in which they were found; the last of a unit counts. */
+/** The jobs that one request pulls in, in the order found. A unit's last job is the one queued. */
 export type Transaction = Map<Unit, readonly Job['kind'][]>
 
 /**
- * Plans a job of a unit with all that it does to others: a start takes along what the unit requires
- * (`Requires=`, `BindsTo=`) and wants (`Wants=`), and stops what it conflicts with (`Conflicts=`); a
- * stop takes along what requires the unit, and a restart restarts it.
+ * Adds a job and the jobs that it pulls in to a transaction. A start also starts the unit's
+ * `Requires=`, `BindsTo=` and `Wants=`, and stops its `Conflicts=`. A stop or restart propagates to
+ * the units that require this one.
  *
- * @returns Why systemd refuses, in its own words: the unit, or one that it requires, is not there or no good.
+ * @returns systemd's error message if the unit, or one that it requires, is missing or invalid.
  *
- * Source: systemd 252 (run), core/transaction.c, transaction_add_job_and_dependencies.
+ * Source: systemd 252, systemd.unit(5).
  */
 export function planJobs(
   systemd: Supervisor,
@@ -25,7 +25,7 @@ export function planJobs(
   const { loadError, requires, wants } = unit.definition
   if (loadError !== null && kind !== 'stop') return formatLoadError(unit)
   const planned = transaction.get(unit) ?? []
-  // A restart is a start, too.
+  // A planned restart already includes a start.
   if (planned.includes(kind) || (kind === 'start' && planned.at(-1) === 'restart')) return undefined
   transaction.set(unit, [...planned, kind])
   const involved = systemd.units.filter((other) => isUp(other) || transaction.has(other))
@@ -42,7 +42,7 @@ export function planJobs(
   }
   for (const other of wants) {
     const problem = planJobs(systemd, transaction, 'start', other) ?? ''
-    // That there is none, or that it is masked, is passed over in silence.
+    // systemd logs nothing for a wanted unit that is missing or masked.
     if (!problem.endsWith('setting.')) continue
     log(systemd, `${other}: Cannot add dependency job, ignoring: ${problem}`)
   }
@@ -55,11 +55,11 @@ const formatLoadError = ({ definition: { name, loadError } }: Unit): string =>
 const areInConflict = ({ definition: one }: Unit, { definition: other }: Unit): boolean =>
   one.conflicts.includes(other.name) || other.conflicts.includes(one.name)
 
-/** Whether another unit cannot do without this one. */
+/** Returns true if `other` lists `unit` in `Requires=` or `BindsTo=`. */
 export const isRequiredBy = (unit: Unit, other: Unit): boolean =>
   other.definition.requires.includes(unit.definition.name)
 
-/** Loads a unit that is named for the first time; undefined when there is none. */
+/** Loads a unit on its first reference. Returns undefined if it does not exist. */
 function readUnit(systemd: Supervisor, name: string): Unit | undefined {
   const definition = loadUnit(name, systemd.files, systemd.specifiers)
   if (definition === undefined) return undefined
@@ -79,10 +79,7 @@ function readUnit(systemd: Supervisor, name: string): Unit | undefined {
   return unit
 }
 
-/**
- * Reads all units again, as `systemctl daemon-reload` does: what runs goes on, the next start is by the
- * new text.
- */
+/** `systemctl daemon-reload`: running processes continue, and the next start uses the new files. */
 export function reloadUnits(systemd: Supervisor): void {
   for (const unit of systemd.units) {
     const definition = loadUnit(unit.definition.name, systemd.files, systemd.specifiers)
@@ -99,10 +96,10 @@ function logWarnings(systemd: Supervisor, { definition }: Unit): void {
 }
 
 /**
- * Whether the job of a unit waits for that of another, by `After=` and `Before=`: starts go in this
- * order, stops in the other one, and a stop goes before a start.
+ * Returns true if `After=` or `Before=` makes the job of `unit` wait for the job of `other`. Stops
+ * run in the reverse order of starts, and before any start.
  *
- * Source: systemd 252 (run), core/job.c, job_compare.
+ * Source: systemd 252, systemd.unit(5), "Before=, After=".
  */
 export function waitsFor(unit: Unit, other: Unit): boolean {
   if (unit === other || unit.job === null || other.job === null) return false
@@ -112,7 +109,7 @@ export function waitsFor(unit: Unit, other: Unit): boolean {
 
 function isAfter({ definition: one }: Unit, { definition: other }: Unit): boolean {
   if (one.after.includes(other.name) || other.before.includes(one.name)) return true
-  // A target is reached when all that it wants has been started, but for what waits for the target.
+  // A target is implicitly ordered after the units it wants, unless they are ordered after it.
   return (
     one.name.endsWith('.target') &&
     one.wants.includes(other.name) &&
@@ -120,7 +117,9 @@ function isAfter({ definition: one }: Unit, { definition: other }: Unit): boolea
   )
 }
 
-/** Units whose jobs wait for one another in a circle, each for the next; empty when there are none. */
+/**
+ * Returns an ordering cycle, in which each unit's job waits for the next; empty if there is none.
+ */
 export function findCycle(units: readonly Unit[]): readonly Unit[] {
   const free = new Set<Unit>()
   const search = (path: readonly Unit[], unit: Unit): readonly Unit[] => {

@@ -1,18 +1,17 @@
 /**
- * A comment, or a name with its value: quoted runs first, then one without quotes, in which they stand for
- * themselves. A quote that is left open takes everything to the end.
+ * Matches a comment or an assignment. The groups are the name, the quoted parts that begin the
+ * value, and the unquoted rest, in which quotes are literal. An unclosed quote extends to the end
+ * of the file.
  */
 const ENTRY =
   /[#;](?:\\.?|[^\\\n\r])*|(\S[^=\n\r]*)(?:=((?:[^\S\n\r]|"(?:\\.?|[^"\\])*(?:"|$)|'[^']*(?:'|$))*)((?:\\.?|[^\\\n\r])*))?/gs
 const QUOTED = /"((?:\\.?|[^"\\])*)(?:"|$)|'([^']*)(?:'|$)|\s/gs
 
 /**
- * The variables of an environment file: comments and lines without `=` are dropped, quotes are removed,
- * lines that end in a backslash are joined, later ones win.
+ * Parses an `EnvironmentFile=`. Comments, lines without `=` and invalid names are skipped. A
+ * trailing backslash continues a line, and the last assignment of a name wins.
  *
- * What follows a name that no variable can have is dropped.
- *
- * Source: systemd 252, basic/env-file.c, parse_env_file_internal (run).
+ * Source: systemd 252, systemd.exec(5), "EnvironmentFile=".
  */
 export function parseEnvironmentFile(text: string): ReadonlyMap<string, string> {
   const variables = new Map<string, string>()
@@ -23,7 +22,7 @@ export function parseEnvironmentFile(text: string): ReadonlyMap<string, string> 
   return variables
 }
 
-/** In double quotes a backslash protects four characters, and joins lines. */
+/** Inside double quotes a backslash escapes only the `PROTECTED` characters and newlines. */
 function unquote(_: string, double: string | undefined, single: string | undefined): string {
   const read = (pair: string, next: string) =>
     /^[\n\r]?$/.test(next) ? '' : PROTECTED.has(next) ? next : pair
@@ -32,7 +31,7 @@ function unquote(_: string, double: string | undefined, single: string | undefin
 
 const PROTECTED: ReadonlySet<string> = new Set(['"', '\\', '`', '$'])
 
-/** Without quotes it protects every character, blanks at the end among them. */
+/** Outside quotes a backslash escapes any character. Unescaped trailing whitespace is removed. */
 function readBare(text: string): string {
   const kept = /^((?:\\.?|[^\\])*?)(?:\s|\\[\n\r])*$/s.exec(text)?.[1] ?? text
   return kept.replace(/\\(.?)/gs, (_, next: string) => (/[\n\r]/.test(next) ? '' : next))

@@ -1,16 +1,15 @@
 import type { ProcessId, Signal } from '../../sim/host/program.ts'
 
-/** What becomes of a unit's process. */
+/** Trace events for the main process of a unit. */
 export type UnitEvent =
   | { readonly kind: 'unit.started'; readonly unit: string; readonly process: ProcessId }
   | UnitExited
 
-/** The process of a unit has ended. */
 export interface UnitExited {
   readonly kind: 'unit.exited'
   readonly unit: string
   readonly code: number | null
   readonly signal: Signal | null
-  /** Whole microseconds until the restart; null when there is none. */
+  /** Delay until the automatic restart; null if the unit is not restarted. */
   readonly restartInUs: number | null
 }

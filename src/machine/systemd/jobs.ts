@@ -1,3 +1,15 @@
+/**
+ * A model of systemd's service manager, with the behaviour and journal messages of systemd 252.
+ *
+ * `loadUnit` merges a unit file and its drop-ins into a `UnitDefinition`. `requestJob` plans a
+ * transaction of start, stop and restart jobs (dependencies.ts), and runs each job once its
+ * ordering dependencies allow. service.ts starts and stops the processes and applies `Restart=`.
+ *
+ * The state (`Systemd`) is plain data owned by the machine's init program (`../init`), which calls
+ * the `handle...` functions below when a process becomes ready or exits, or a timer fires. Only
+ * services run anything; targets and other unit types just carry dependencies.
+ */
+
 import { present } from '../../base/assert.ts'
 import type { ProcessId } from '../../sim/host/program.ts'
 import { findCycle, isRequiredBy, planJobs, type Transaction, waitsFor } from './dependencies.ts'
@@ -5,12 +17,10 @@ import { type Exit, recordExit, startUnit, stopUnit } from './service.ts'
 import { isUp, type Job, type JobResult, log, type Supervisor, type Unit } from './state.ts'
 
 /**
- * Asks for a unit to be started, stopped or restarted, with all that this does to others, and sets to
- * work what waits for nothing. The unit has the job until it has ended, and then its result.
+ * Queues a job and the jobs that it pulls in, and runs those that are not blocked. `Unit.job` is
+ * set until the job finishes; `Unit.result` then has its result.
  *
- * @returns Why systemd refuses, in its own words; undefined when it does not.
- *
- * Source: systemd 252 (run), core/manager.c, manager_add_job.
+ * @returns systemd's error message if the request is rejected.
  */
 export function requestJob(
   systemd: Supervisor,
@@ -36,21 +46,21 @@ function queueJob(unit: Unit, kind: Job['kind']): void {
 }
 
 /**
- * Gives up jobs that wait for one another in a circle, one of each: not the one that was asked for, and
- * rather one that nothing requires.
+ * Deletes one job from each ordering cycle: never the requested one, and preferably one that no
+ * other job requires.
  *
- * Departure: where all are required, systemd refuses the request.
+ * Departure: systemd rejects the request if every job in the cycle is required.
  */
 function breakCycles(systemd: Supervisor, name: string): void {
   const { units } = systemd
-  // Each round takes a job away.
+  // Terminates because each iteration deletes a job.
   for (let cycle = findCycle(units); cycle.length > 0; cycle = findCycle(units)) {
     const others = cycle.filter(({ definition }) => definition.name !== name)
     const isOptional = (unit: Unit) =>
       !units.some((other) => other.job && isRequiredBy(unit, other))
-    const victim = present(others.find(isOptional) ?? others[0], 'a circle has two jobs')
-    // From the last one on, which waits for the first.
-    const from = present(cycle.at(-1), 'a circle has two jobs')
+    const victim = present(others.find(isOptional) ?? others[0], 'a cycle has at least two jobs')
+    // systemd reports the cycle under the name of its last unit.
+    const from = present(cycle.at(-1), 'a cycle has at least two jobs')
     for (const [position, unit] of cycle.entries()) {
       const found = position === 0 ? 'ordering cycle' : 'dependency'
       log(systemd, `${from.definition.name}: Found ${found} on ${unit.definition.name}/start`)
@@ -63,10 +73,9 @@ function breakCycles(systemd: Supervisor, name: string): void {
   }
 }
 
-/** Sets every job to work that waits for no other, again whenever one has ended. */
+/** Runs queued jobs until all that remain are running or blocked. */
 function runJobs(systemd: Supervisor): void {
   const { units } = systemd
-  // Each round sets a waiting job to work, or is the last; a restart comes twice.
   for (;;) {
     const unit = units.find(
       (unit) => isRunnable(unit) && !units.some((other) => waitsFor(unit, other)),
@@ -78,13 +87,15 @@ function runJobs(systemd: Supervisor): void {
   }
 }
 
-/** A start waits for the end of the process before, and of the pause before the next one. */
+/** A start job waits until the previous process has exited and `RestartSec=` has elapsed. */
 function isRunnable({ job, state }: Unit): boolean {
   if (job === null || job.isRunning) return false
   return job.kind !== 'start' || (state !== 'stopping' && state !== 'waiting-to-restart')
 }
 
-/** Ends the job that is under way, if one is; those that require a unit that did not start fail with it. */
+/**
+ * Completes the unit's job, if any. A failure also fails the start jobs of units that require it.
+ */
 function finishJob(systemd: Supervisor, unit: Unit, result: JobResult): void {
   const { job } = unit
   if (job === null) return
@@ -100,7 +111,7 @@ function finishJob(systemd: Supervisor, unit: Unit, result: JobResult): void {
   }
 }
 
-/** A unit's process says that it is up. */
+/** Handles the readiness notification (`READY=1`) of a `Type=notify` service. */
 export function handleReady(systemd: Supervisor, process: ProcessId): void {
   const unit = systemd.units.find((unit) => unit.process === process)
   if (unit?.state !== 'starting' || unit.definition.type !== 'notify') return
@@ -111,14 +122,14 @@ export function handleReady(systemd: Supervisor, process: ProcessId): void {
   runJobs(systemd)
 }
 
-/** A unit's process has ended: the unit goes on with its next command, starts again later, or is over. */
+/** Handles the exit of a unit's process, and runs the jobs that this unblocks. */
 export function handleExit(systemd: Supervisor, process: ProcessId, exit: Exit): void {
   const unit = systemd.units.find((unit) => unit.process === process)
   if (unit === undefined) return
   const progress = recordExit(systemd, unit, exit)
   if (progress === 'running') return
   if (unit.job?.isRunning === true) finishJob(systemd, unit, progress)
-  // `BindsTo=`: an end that no job has asked for ends others, too.
+  // Unlike `Requires=`, `BindsTo=` also propagates an exit that no job caused.
   const isUnexpected = unit.job === null && !isUp(unit)
   const { name } = unit.definition
   const bound = systemd.units.filter(({ definition }) => definition.bindsTo.includes(name))
@@ -128,7 +139,7 @@ export function handleExit(systemd: Supervisor, process: ProcessId, exit: Exit):
   runJobs(systemd)
 }
 
-/** The time is over in which a unit had to be up. */
+/** Handles the expiry of `TimeoutStartSec=` for the unit at `position` in `systemd.units`. */
 export function handleTimeout(systemd: Supervisor, position: number): void {
   const unit = systemd.units[position]
   if (unit?.state !== 'starting') return
@@ -139,7 +150,7 @@ export function handleTimeout(systemd: Supervisor, position: number): void {
   else handleExit(systemd, unit.process, { code: null, signal: 'SIGTERM' })
 }
 
-/** The pause before a restart is over. */
+/** Handles the expiry of `RestartSec=` for the unit at `position` in `systemd.units`. */
 export function handleRestart(systemd: Supervisor, position: number): void {
   const unit = systemd.units[position]
   if (unit?.state !== 'waiting-to-restart') return

@@ -5,10 +5,10 @@ import { type CommandLine, expandCommand } from './commands.ts'
 import type { UnitEvent } from './event.ts'
 import { log, type Supervisor, type Unit } from './state.ts'
 
-/** How a start goes: `running` until the program says that it is up, or has ended. */
+/** `running` means that the job waits for its process to become ready or to exit. */
 export type JobProgress = 'done' | 'failed' | 'running'
 
-/** Starts a unit, unless its conditions or its start limit are against it. */
+/** Starts a unit, unless it has hit its start limit or its conditions are not met. */
 export function startUnit(systemd: Supervisor, unit: Unit): JobProgress {
   const { description, kernelConditions, isQuiet, commands } = unit.definition
   if (hitsStartLimit(unit, systemd.system.monotonic())) {
@@ -29,7 +29,10 @@ export function startUnit(systemd: Supervisor, unit: Unit): JobProgress {
   return runCommand(systemd, unit)
 }
 
-/** Source: systemd 252 (run), basic/ratelimit.c: a span begins with the first start after the last one. */
+/**
+ * Counts a start against `StartLimitBurst=`. The window is fixed, not sliding: a new one opens with
+ * the first start after the previous one has ended.
+ */
 function hitsStartLimit(unit: Unit, now: Micros): boolean {
   const { burst, intervalUs } = unit.definition.startLimit
   const { count, sinceUs } = unit.starts
@@ -38,7 +41,6 @@ function hitsStartLimit(unit: Unit, now: Micros): boolean {
   return burst > 0 && intervalUs > 0 && unit.starts.count > burst
 }
 
-/** Everything that a start runs, in order. */
 const startCommands = ({ preCommands, commands }: Unit['definition']): readonly CommandLine[] => [
   ...preCommands,
   ...commands,
@@ -62,7 +64,7 @@ function runCommand(systemd: Supervisor, unit: Unit): JobProgress {
     isPreCommand ? { ...definition, name: '', type: 'oneshot' } : definition,
     command,
   )
-  // What init plays itself is no process of the world.
+  // Agents run inside init and have no process to report.
   if (unit.process > 0 && !isPreCommand) {
     const event: UnitEvent = { kind: 'unit.started', unit: name, process: unit.process }
     systemd.system.emit(event)
@@ -86,7 +88,7 @@ function failStart(systemd: Supervisor, unit: Unit, failure: string): 'failed' {
   return 'failed'
 }
 
-/** How long after the end of its run a unit is started again; null for never. */
+/** Returns null if `Restart=` does not apply to the unit's last result. */
 function restartDelay({ definition, failure }: Unit): Micros | null {
   const { restart, restartSecUs } = definition
   return restart === 'always' || (restart === 'on-failure' && failure !== '') ? restartSecUs : null
@@ -97,9 +99,9 @@ function scheduleRestart({ units, system }: Supervisor, unit: Unit, inUs: Micros
   if (inUs < NEVER) system.setTimer('restart', units.indexOf(unit), inUs)
 }
 
-/** Asks a unit's process to end; `running` until it has. */
+/** Sends SIGTERM to the unit's process. The job keeps running until the process exits. */
 export function stopUnit({ system }: Supervisor, unit: Unit): JobProgress {
-  // An agent goes on only as long as its unit knows of it.
+  // An agent has no process to signal: it stops when its unit no longer refers to it.
   if (unit.process <= 0) {
     unit.process = 0
     unit.state = 'inactive'
@@ -110,16 +112,17 @@ export function stopUnit({ system }: Supervisor, unit: Unit): JobProgress {
   return 'running'
 }
 
-/** How a process ended: by its code or by a signal. */
+/** The exit code of a process, or the signal that killed it. */
 export interface Exit {
   readonly code: number | null
   readonly signal: Signal | null
 }
 
 /**
- * Notes that a unit's process has ended; gives how its start or stop went, if one was under way.
+ * Updates a unit after its process has exited: runs its next command, schedules a restart, or
+ * leaves it in its final state. Returns the progress of the running job, if there is one.
  *
- * Source: systemd 252 (run), core/service.c.
+ * Source: systemd 252, systemd.service(5).
  */
 export function recordExit(systemd: Supervisor, unit: Unit, exit: Exit): JobProgress {
   const { definition, state, process } = unit
@@ -135,7 +138,7 @@ export function recordExit(systemd: Supervisor, unit: Unit, exit: Exit): JobProg
   const role = isPreCommand ? 'Control' : 'Main'
   if (!ignoresStatus && !isClean)
     log(systemd, `${name}: ${role} process exited, ${formatExit(exit)}`)
-  // It stands there already when the unit took too long.
+  // A start timeout has already set the result, and takes precedence.
   unit.failure = ignoresStatus ? '' : unit.failure || failure
   if (unit.failure !== '') log(systemd, `${name}: Failed with result '${unit.failure}'.`)
   const hasCompleted = state === 'starting' && runsToCompletion && unit.failure === ''
@@ -154,10 +157,10 @@ export function recordExit(systemd: Supervisor, unit: Unit, exit: Exit): JobProg
   return state === 'starting' && !hasCompleted ? 'failed' : 'done'
 }
 
-/** Ends that systemd takes for no failure. Source: systemd 252, systemd.service(5), exit status. */
+/** Signals that count as a clean exit. Source: systemd.service(5), "SuccessExitStatus=". */
 const CLEAN_SIGNALS: ReadonlySet<Signal | null> = new Set<Signal>(['SIGTERM', 'SIGINT'])
 const SIGNAL_NUMBERS = { SIGTERM: 15, SIGINT: 2, SIGKILL: 9 } as const
-/** Of those codes that programs here end with. */
+/** systemd's names for the exit codes that simulated programs use. */
 const CODE_NAMES: ReadonlyMap<number | null, string> = new Map([
   [1, 'FAILURE'],
   [2, 'INVALIDARGUMENT'],

@@ -2,7 +2,7 @@ import { parseTimeSpan } from './words.ts'
 
 const words = (text: string): ReadonlySet<string> => new Set(text.split(' '))
 
-/** Settings that take one of a few words, with systemd's name of what they are. */
+/** Enumerated settings: the name used in systemd's warning, and the valid values. */
 const ENUMS: ReadonlyMap<string, readonly [string, ReadonlySet<string>]> = new Map([
   [
     'Restart',
@@ -23,11 +23,7 @@ const BOOLEANS = words(
   'RemainAfterExit GuessMainPID RootDirectoryStartOnly NonBlocking SendSIGKILL',
 )
 
-/**
- * Why systemd does not take the value of a setting; undefined when it does.
- *
- * Source: systemd 252 (run), core/load-fragment.c and shared/conf-parser.c.
- */
+/** Returns the warning that systemd 252 logs for an invalid value, or undefined if it is valid. */
 export function validateSetting(key: string, value: string): string | undefined {
   const choice = ENUMS.get(key)
   if (choice !== undefined && !choice[1].has(value)) {

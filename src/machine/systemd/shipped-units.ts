@@ -3,10 +3,8 @@ import type { Micros } from '../../base/time.ts'
 const FOLDER = '/usr/lib/systemd/system'
 
 /**
- * Unit files that come with the operating system, by path; in our own words, with what matters for a
- * simulation.
- *
- * Source: the unit files shipped with CoreOS (until 2017) and Flatcar (since 2021).
+ * Unit files of CoreOS (until 2017) and Flatcar (since 2021) by path, reduced to the settings that
+ * affect a simulation.
  */
 export const SHIPPED_UNITS: ReadonlyMap<string, string> = new Map([
   [
@@ -117,7 +115,7 @@ RestartSec=10
 ExecStart=/usr/bin/coreos-metadata --cmdline --attributes=/run/metadata/flatcar
 `,
   ],
-  // These do nothing for a cluster, but other units and user-data name them.
+  // Stubs, because other units and user-data refer to these names.
   ...`docker early-docker containerd flanneld sshd ntpd rpcbind rpc-statd iscsid systemd-networkd
     systemd-resolved systemd-timesyncd systemd-sysctl systemd-modules-load systemd-journald`
     .split(/\s+/)
@@ -126,7 +124,7 @@ ExecStart=/usr/bin/coreos-metadata --cmdline --attributes=/run/metadata/flatcar
       `[Service]\nExecStart=/usr/bin/${name}\n`,
     ]),
   cloudinitUnit('oem-cloudinit', 'Cloudinit from platform metadata'),
-  // Some providers have both, which would otherwise write over each other; all else starts together.
+  // Ordered after oem-cloudinit: some providers run both, and they write the same files.
   cloudinitUnit(
     'user-configdrive',
     'Load cloud-config from /media/configdrive\nAfter=oem-cloudinit.service',
@@ -139,10 +137,9 @@ ExecStart=/usr/bin/coreos-metadata --cmdline --attributes=/run/metadata/flatcar
 ])
 
 /**
- * What images shipped until April 2015 only: fleet.service wanted etcd.service, so that it was enough
- * to start fleet.
+ * Returns the drop-ins of older images. Until April 2015, starting fleet also started etcd.
  *
- * @param nowUs Wall clock of the machine, whose image is as old as its time.
+ * @param nowUs - The machine's wall clock, which determines the age of its image.
  *
  * Source: coreos-overlay, app-admin/fleet, files/fleet.service.
  */
@@ -153,7 +150,7 @@ export function legacyDropIns(nowUs: Micros): readonly (readonly [string, string
 
 const APRIL_2015: Micros = 1_427_846_400_000_000
 
-/** Departure: the journal has no line of systemd about these units unless they fail. */
+/** Departure: systemd logs nothing about these units unless they fail. */
 function cloudinitUnit(name: string, description: string): readonly [string, string] {
   const unit = `[Unit]\nDescription=${description}\n`
   const service =
@@ -161,10 +158,7 @@ function cloudinitUnit(name: string, description: string): readonly [string, str
   return [`${FOLDER}/${name}.service`, `${unit}${service}ExecStart=/usr/bin/coreos-cloudinit\n`]
 }
 
-/**
- * Any of the platforms will do, under any of the names that its identity has on the kernel command
- * line.
- */
+/** Builds one triggering condition for each platform and each prefix of the `oem.id` argument. */
 function conditionLines(platforms: readonly string[], names: readonly string[]): string {
   return platforms
     .flatMap((platform) => names.map((name) => `${name}.oem.id=${platform}`))

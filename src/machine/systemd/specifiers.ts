@@ -1,16 +1,16 @@
-/** What `%` specifiers tell of a machine. */
+/** The machine-specific values of `%` specifiers. */
 export interface Specifiers {
-  /** `%m`: 32 lowercase hexadecimal digits, as those of `%b`. */
+  /** `%m`: 32 lowercase hexadecimal digits. */
   readonly machineId: string
-  /** `%b`: another one at each power-on. */
+  /** `%b`: 32 lowercase hexadecimal digits, different for each boot. */
   readonly bootId: string
   /** `%H`. */
   readonly hostname: string
-  /** `%v`. */
+  /** `%v`: the kernel release. */
   readonly kernel: string
 }
 
-/** The same on every machine, by letter. */
+/** Specifiers with the same value on every machine. */
 const FIXED: ReadonlyMap<string, string> = new Map([
   ['%', '%'],
   ['C', '/var/cache'],
@@ -25,10 +25,10 @@ const FIXED: ReadonlyMap<string, string> = new Map([
 ])
 
 /**
- * A text with its `%` specifiers resolved; undefined when one of them is none that systemd knows. Those
- * that say nothing of a cluster become empty.
+ * Expands `%` specifiers. Valid ones that are not simulated expand to the empty string. Returns
+ * undefined if a specifier is unknown to systemd.
  *
- * Source: systemd 252 (run), systemd.unit(5), Specifiers.
+ * Source: systemd 252, systemd.unit(5), "Specifiers".
  */
 export function resolveSpecifiers(
   text: string,
@@ -66,7 +66,7 @@ const unescapeName = (name: string): string =>
       String.fromCharCode(Number.parseInt(code, 16)),
     )
 
-/** A path as the name of a unit has it. Source: systemd 252, systemd-escape(1), --path. */
+/** Escapes a path for use in a unit name, like `systemd-escape --path`. */
 export function escapePath(path: string): string {
   const parts = path.split('/').filter((part) => part !== '')
   if (parts.length === 0) return '-'

@@ -5,67 +5,65 @@ import type { Command } from './commands.ts'
 import type { Specifiers } from './specifiers.ts'
 import type { UnitDefinition } from './unit.ts'
 
-/** systemd of one machine, as plain data. Owned by init. */
+/** The state of one machine's service manager, as plain data. */
 export interface Systemd {
-  /** Path to content, of everything on the machine that was not shipped with it. */
+  /** Contents by path of the files that are not part of the OS image. */
   readonly files: Map<string, string>
-  /** Every unit that was named so far, in that order. */
+  /** Loaded units, in order of first reference. Timers identify a unit by its index here. */
   readonly units: Unit[]
 }
 
-/** systemd at work: its state, and the machine that it acts on. */
+/** The state, together with access to the machine that it manages. */
 export interface Supervisor extends Systemd {
   readonly system: InitSystem
   readonly specifiers: Specifiers
   readonly kernelCommandLine: string
-  /** Begins a program; gives its process. */
+  /** Starts a program and returns its process ID, which is negative for an agent. */
   launch(unit: UnitDefinition, command: Command): ProcessId
 }
 
 /**
- * What a program does next that init plays itself, since it writes files of the machine and asks for
- * jobs: it waits for a time or for a unit's job, or has ended.
+ * The next step of an *agent*: a program such as coreos-cloudinit that runs inside init because it
+ * writes the machine's files and requests jobs. It sleeps, waits for a unit's job, or exits.
  */
 export type AgentStep =
   | { readonly kind: 'pause'; readonly inUs: Micros }
   | { readonly kind: 'job'; readonly unit: string }
   | { readonly kind: 'ended'; readonly code: number }
 
-/** A unit that is loaded. */
 export interface Unit {
-  /** Replaced when systemd reads its units again. */
+  /** Replaced by `daemon-reload`. */
   definition: UnitDefinition
   state: 'inactive' | 'starting' | 'active' | 'stopping' | 'waiting-to-restart' | 'failed'
-  /** 0 when none runs. */
+  /** 0 if no process is running. */
   process: ProcessId
-  /** Which of its commands runs, from 0. */
+  /** Index of the current command, counting `ExecStartPre=` and then `ExecStart=`. */
   command: number
-  /** What is being done with it; null for nothing. */
+  /** The queued or running job. */
   job: Job | null
-  /** How its last job ended. */
+  /** The result of the last job. */
   result: JobResult
-  /** Why its last run failed, in systemd's word; empty when it did not. */
+  /** systemd's result for the last run, such as "exit-code"; empty on success. */
   failure: string
   restarts: number
-  /** Starts since a moment, for the limit. */
+  /** The current window of the start rate limit. */
   starts: { readonly count: number; readonly sinceUs: Micros }
 }
 
-/** A restart is a stop that is followed by a start. */
+/** A restart job stops the unit and then becomes a start job. */
 export interface Job {
   readonly kind: 'start' | 'stop' | 'restart'
   readonly isRunning: boolean
 }
 
-/** `dependency`: a unit that it requires did not start. */
+/** `dependency` means that a required unit failed to start. */
 export type JobResult = 'done' | 'failed' | 'dependency' | 'canceled'
 
-/** True for a unit that another start would not change. */
 export const isUp = ({ state }: Unit): boolean => state === 'active' || state === 'starting'
 
-/** The unit of this name, if it was named before. */
+/** Searches only the units that are already loaded. */
 export const findUnit = ({ units }: Systemd, name: string): Unit | undefined =>
   units.find(({ definition }) => definition.name === name)
 
-/** Writes a line of systemd's own into the journal. */
+/** Writes a journal line with systemd as its source. */
 export const log = ({ system }: Supervisor, text: string): void => system.logAs('systemd', text)

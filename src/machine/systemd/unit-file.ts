@@ -1,29 +1,28 @@
-/** One assignment of a unit file. */
 export interface Assignment {
   readonly section: string
   readonly key: string
   readonly value: string
-  /** For messages: path and line, counted from 1. */
   readonly path: string
+  /** 1-based. */
   readonly line: number
 }
 
-/** A line of a unit file that is no section header: what it says, or what systemd prints about ignoring it. */
+/** A parsed line: an assignment, or systemd's warning about a line that it ignores. */
 export type UnitLine =
   | { readonly kind: 'assignment'; readonly assignment: Assignment }
   | { readonly kind: 'ignored'; readonly warning: string }
 
+/** A logical line. `line` is the number of its last physical line. */
 interface JoinedLine {
   readonly text: string
-  /** Last of the lines that were joined. */
   readonly line: number
 }
 
 /**
- * Reads a unit file or drop-in line by line. Of an unknown section only the header is told; the lines below it
- * give nothing.
+ * Parses a unit file or drop-in. An unknown section produces one warning, for its header, and its
+ * assignments are skipped.
  *
- * Source: systemd 252 (run).
+ * Source: systemd 252, systemd.syntax(7).
  */
 export function parseUnitFile(path: string, text: string): UnitLine[] {
   const lines: UnitLine[] = []
@@ -56,7 +55,10 @@ export function parseUnitFile(path: string, text: string): UnitLine[] {
   return lines
 }
 
-/** Why a line is ignored; empty for silently; undefined when it is not. */
+/**
+ * Returns the warning for an ignored line, "" if it is ignored silently, or undefined if it is
+ * valid.
+ */
 function ignoredLine(
   content: string,
   section: string | undefined,
@@ -71,7 +73,7 @@ function ignoredLine(
   return `Unknown key '${key}' in section [${section}], ignoring.`
 }
 
-/** Joins lines that end in a backslash; comments between them are left out. */
+/** Joins continuation lines and removes comments, including those inside a continuation. */
 function joinLines(text: string): JoinedLine[] {
   const joined: JoinedLine[] = []
   let pending: string | undefined
@@ -92,7 +94,7 @@ function joinLines(text: string): JoinedLine[] {
 
 const keys = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/))
 
-/** Settings that systemd knows, by section: those that services of a cluster machine use. */
+/** The settings that systemd accepts, by section. Limited to those plausible on an etcd machine. */
 const KNOWN_KEYS: ReadonlyMap<string, ReadonlySet<string>> = new Map([
   [
     'Unit',

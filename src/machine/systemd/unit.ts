@@ -6,65 +6,59 @@ import { resolveSpecifiers, type Specifiers } from './specifiers.ts'
 import { type Assignment, parseUnitFile } from './unit-file.ts'
 import { parseTimeSpan, splitWords } from './words.ts'
 
-/** A unit as systemd understands it after merging its files. */
+/** The effective configuration of a unit: its file merged with its drop-ins. */
 export interface UnitDefinition {
-  /** "etcd.service". */
+  /** Includes the suffix: "etcd.service". */
   readonly name: string
-  /** "etcd"; the unit's name when none is given. */
+  /** `Description=`; defaults to the name. */
   readonly description: string
-  /** "simple", "notify", "oneshot". */
+  /** `Type=`, such as "simple", "notify" or "oneshot". */
   readonly type: string
-  /**
-   * What it runs, one after the other: one command but for oneshot services; none for targets and the
-   * like.
-   */
+  /** `ExecStart=`. Only a oneshot service can have several; a target has none. */
   readonly commands: readonly CommandLine[]
-  /** What runs before them, one after the other: `ExecStartPre=`. */
+  /** `ExecStartPre=`. */
   readonly preCommands: readonly CommandLine[]
-  /** In the order of the assignments; a later one of the same name wins in place. */
+  /** `Environment=`, in order of first assignment. */
   readonly environment: ReadonlyMap<string, string>
-  /** Paths in order, with a dash before one that may be missing. */
+  /** `EnvironmentFile=` paths; a leading `-` marks an optional file. */
   readonly environmentFiles: readonly string[]
   readonly restart: RestartPolicy
   readonly restartSecUs: Micros
-  /** How often it may be started within a span; no limit when either is 0. */
+  /** At most `burst` starts per interval. Disabled if either value is 0. */
   readonly startLimit: { readonly burst: number; readonly intervalUs: Micros }
-  /** How long it may be starting, if it is waited for. */
+  /** `TimeoutStartSec=`; `NEVER` if disabled. */
   readonly startTimeoutUs: Micros
   readonly remainsAfterExit: boolean
-  /** Only trouble with it reaches the journal. */
+  /** `LogLevelMax=` suppresses informational messages such as "Starting...". */
   readonly isQuiet: boolean
-  /** `Requires=` and `BindsTo=`: units without which this one does not start. */
+  /** `Requires=`, `BindsTo=` and the links in the unit's `.requires` directory. */
   readonly requires: readonly string[]
-  /** Of these, those whose end of any kind ends this one. */
   readonly bindsTo: readonly string[]
-  /** Units that are started along with this one, and may fail. */
+  /** `Wants=` and the links in the unit's `.wants` directory. */
   readonly wants: readonly string[]
-  /** Units that stop when this one starts. */
   readonly conflicts: readonly string[]
-  /** Units whose start this one waits for, when they start together. */
   readonly after: readonly string[]
-  /** Units that wait for this one in the same way. */
   readonly before: readonly string[]
-  /** Units that start this one once it is enabled, by the folder of the link: "multi-user.target.wants". */
+  /** Directories in which enabling the unit creates a link, such as "multi-user.target.wants". */
   readonly installedIn: readonly string[]
-  /** `ConditionKernelCommandLine=`, as written: "|flatcar.oem.id=ec2". */
+  /** `ConditionKernelCommandLine=` values, such as "|flatcar.oem.id=ec2". */
   readonly kernelConditions: readonly string[]
-  /** What systemd prints while loading, in its own words. */
+  /** The messages that systemd logs while loading the unit. */
   readonly warnings: readonly string[]
-  /** Why systemd refuses to start it, in its own words; null when it can start. */
+  /** systemd's message if the unit is masked or invalid and so cannot start; otherwise null. */
   readonly loadError: string | null
 }
 
 export type RestartPolicy = 'no' | 'always' | 'on-failure'
 
+/** The unit search path, in order of precedence. */
 const FOLDERS = ['/etc/systemd/system', '/run/systemd/system', '/usr/lib/systemd/system'] as const
 
-/** What the files of a unit have said so far. */
+/** Accumulates the assignments of a unit's files. */
 interface UnitBuilder {
   readonly name: string
   readonly specifiers: Specifiers
-  /** By section and key, in order. */
+  /** All values in order, keyed by "Section.Key". */
   readonly settings: Map<string, readonly string[]>
   readonly environment: Map<string, string>
   commands: readonly CommandLine[]
@@ -73,16 +67,15 @@ interface UnitBuilder {
 }
 
 /**
- * Loads a unit from the shipped ones and the files of a machine (path to content).
+ * Loads a unit from the machine's files (contents by path) and the shipped units.
  *
- * The main file is the first of /etc, /run and /usr/lib; then every drop-in of all three follows,
- * sorted by file name, /etc before /run before /usr/lib for equal names. An instance without files of
- * its own has those of its template. Undefined when no folder has a service: systemd's "not found". A
- * masked unit (empty file) has a refusal.
+ * The unit file is the first one on the search path; an instance falls back to its template.
+ * Drop-ins are applied after it. An empty unit file masks the unit. Returns undefined if the name
+ * is invalid or the service does not exist.
  *
- * Departure: units of other kinds (targets, mounts, timers) are always there, and do nothing.
+ * Departure: units of other types (targets, mounts, timers) always exist, and do nothing.
  *
- * Source: systemd 252 (run).
+ * Source: systemd 252, systemd.unit(5).
  */
 export function loadUnit(
   name: string,
@@ -95,7 +88,7 @@ export function loadUnit(
   const path = paths.find((path) => files.has(path) || SHIPPED_UNITS.has(path))
   const text = files.get(path ?? '') ?? SHIPPED_UNITS.get(path ?? '')
   if (!/^[^/]+\.[a-z]+$/.test(name) || (isService && text === undefined)) return undefined
-  // Where a name was given to the machine, it is that.
+  // A hostname set by provisioning overrides the default one.
   const hostname = files.get('/etc/hostname')?.trim() || specifiers.hostname
   const builder: UnitBuilder = {
     name,
@@ -118,7 +111,7 @@ export function loadUnit(
   return toDefinition(builder, files, isService ? validateService(builder) : null)
 }
 
-/** By file name; of equal names the first folder wins, and an empty one hides the others. */
+/** Returns drop-ins sorted by file name. Of equal names, the first on the search path is used. */
 function dropIns(
   names: readonly string[],
   files: ReadonlyMap<string, string>,
@@ -134,7 +127,9 @@ function dropIns(
   return [...found].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, file]) => file)
 }
 
-/** Units that have a link in a folder such as "multi-user.target.wants", sorted by name. */
+/**
+ * Returns the sorted names of the units linked in a directory such as "multi-user.target.wants".
+ */
 function linkedIn(folder: string, files: ReadonlyMap<string, string>): readonly string[] {
   const directories = FOLDERS.map((parent) => `${parent}/${folder}/`)
   const links = [...files.keys()].filter((path) =>
@@ -144,9 +139,9 @@ function linkedIn(folder: string, files: ReadonlyMap<string, string>): readonly 
 }
 
 /**
- * Enables a unit: makes the links through which others start it, as its [Install] section says.
+ * Creates the links specified by the unit's [Install] section, like `systemctl enable`.
  *
- * @param folder "/run": until the next power-off.
+ * @param folder - "/run" enables the unit only until the next reboot.
  */
 export function enableUnit(
   name: string,
@@ -185,7 +180,7 @@ function assign(builder: UnitBuilder, { section, key, value, path, line }: Assig
 
 const NONE = { values: [], problems: [] }
 
-/** Takes the variables of a line; gives what systemd prints of it. */
+/** Applies an `Environment=` line and returns systemd's warnings about it. */
 function assignEnvironment(builder: UnitBuilder, value: string): readonly string[] {
   const { name, specifiers, environment } = builder
   if (value === '') environment.clear()
@@ -203,7 +198,7 @@ function assignEnvironment(builder: UnitBuilder, value: string): readonly string
   })
 }
 
-/** Source: systemd 252 (run), core/service.c, service_verify. */
+/** Returns systemd 252's error message for an invalid combination of service settings, or null. */
 function validateService({ settings, commands }: UnitBuilder): string | null {
   const last = (key: string): string => settings.get(`Service.${key}`)?.at(-1) ?? ''
   const type = typeOf(settings, commands)
@@ -241,7 +236,7 @@ function toDefinition(
     const values = settings.get(key) ?? []
     return values.flatMap((value) => value.split(/\s+/)).filter((word) => word !== '')
   }
-  /** An empty value takes those before it back. */
+  // An empty assignment resets the list.
   const sinceReset = (key: string): readonly string[] => {
     const values = settings.get(key) ?? []
     return values.slice(values.lastIndexOf('') + 1)
@@ -285,7 +280,10 @@ function toDefinition(
   }
 }
 
-/** Departure: `on-abnormal`, `on-abort` and `on-watchdog` count as `on-failure`, `on-success` as `no`. */
+/**
+ * Departure: `on-abnormal`, `on-abort` and `on-watchdog` act as `on-failure`, and `on-success` as
+ * `no`.
+ */
 function parseRestartPolicy(value: string): RestartPolicy {
   if (value === 'always') return 'always'
   return value.startsWith('on-') && value !== 'on-success' ? 'on-failure' : 'no'

@@ -1,33 +1,30 @@
 import { type Micros, NEVER, seconds } from '../../base/time.ts'
 
 /**
- * A run of characters of a word: in double quotes, in single ones, or in none; or the blanks between
- * two words. The last group of a quoted run is empty where the text ends before the quote does.
+ * Matches one token: a double-quoted, single-quoted or unquoted part of a word, or whitespace. The
+ * group for a closing quote is empty if the text ends first.
  */
 const RUN =
   /"((?:\\.|\\$|[^"\\])*)("|$)|'((?:\\.|\\$|[^'\\])*)('|$)|((?:\\.|\\$|[^\s"'\\])+)|(\s+)/gs
 
-/** What a backslash and the character behind it stand for. */
+/** Returns the replacement for a backslash and the character after it. */
 type Unescape = (pair: string, next: string) => string
 
 const readEscape: Unescape = (pair, next) => ESCAPES.get(next) ?? pair
 
 /**
- * Splits a setting into words at blanks; quotes may open and close inside a word, and are removed.
- * Undefined when one is left open.
+ * Splits a value at whitespace and removes quotes, which may start or end inside a word. Returns
+ * undefined if a quote is not closed.
  *
- * Source: systemd 252 (run), basic/extract-word.c.
+ * Source: systemd 252, systemd.syntax(7), "Quoting".
  */
 export function splitWords(text: string): string[] | undefined {
   return readWords(text, readEscape, false)
 }
 
-/**
- * The words with a backslash that means nothing before what follows it; empty when a quote is left
- * open.
- */
+/** Returns the words that contain an invalid escape sequence; none if a quote is not closed. */
 export function wordsWithUnknownEscapes(text: string): string[] {
-  // No setting holds the character that marks them.
+  // NUL cannot occur in a setting, so it serves as the marker.
   const mark: Unescape = (pair, next) =>
     (/[abfnrstv\\"'xuU0-7]/.test(next) ? '' : '\0') + readEscape(pair, next)
   const words = readWords(text, mark, false) ?? []
@@ -60,11 +57,11 @@ const ESCAPES: ReadonlyMap<string, string> = new Map([
 ])
 
 /**
- * A word of a command with its variables, as zero or more words. A word that begins with a single `$`
- * is the name of a variable as a whole, and its value is split at blanks; `${NAME}` anywhere is one
- * exact value; `$$` is a dollar sign. What no variable has for a name is empty.
+ * Expands the variables in one word of a command line. If the word starts with a single `$`, all
+ * the rest is a variable name, and the value is split into zero or more words. `${NAME}` is
+ * substituted anywhere without splitting, and `$$` is a dollar sign. Unset variables are empty.
  *
- * Source: systemd 252 (run), basic/env-util.c, replace_env_argv.
+ * Source: systemd 252, systemd.service(5), "Command lines".
  */
 export function expandWord(word: string, environment: ReadonlyMap<string, string>): string[] {
   if (/^\$(?![{$])/.test(word)) {
@@ -78,7 +75,6 @@ export function expandWord(word: string, environment: ReadonlyMap<string, string
   ]
 }
 
-/** Units of time, longest names first where one begins another. */
 const TIME_UNITS: readonly (readonly [RegExp, Micros])[] = [
   [/^(us|usec)$/, 1],
   [/^(ms|msec)$/, 1000],
@@ -89,7 +85,9 @@ const TIME_UNITS: readonly (readonly [RegExp, Micros])[] = [
   [/^(w|weeks?)$/, seconds(604_800)],
 ]
 
-/** A time span as systemd writes it: "10s", "10", "1min 30s", "infinity"; undefined when it is none. */
+/**
+ * Parses a systemd.time(7) span such as "10", "1min 30s" or "infinity"; undefined if it is invalid.
+ */
 export function parseTimeSpan(text: string): Micros | undefined {
   const clean = text.trim()
   if (clean === 'infinity') return NEVER

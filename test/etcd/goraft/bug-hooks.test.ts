@@ -2,12 +2,12 @@ import { describe, expect, test } from 'vitest'
 import { REAL_GORAFT_RULES as rules } from '../../../src/etcd/goraft/bug-hooks.ts'
 
 describe('quorum', () => {
-  test('more than half decide, oneself included (spec section 5, candidate)', () => {
+  test('is a majority of all members', () => {
     expect([1, 2, 3, 4, 5, 9].map(rules.quorum)).toEqual([1, 2, 2, 3, 3, 5])
   })
 })
 
-describe('mayGrantVote (spec section 5, vote handling 4 and 5)', () => {
+describe('mayGrantVote', () => {
   const ballot = {
     candidate: 'm2',
     candidateLastIndex: 5,
@@ -17,16 +17,16 @@ describe('mayGrantVote (spec section 5, vote handling 4 and 5)', () => {
     ownLastTerm: 2,
   }
 
-  test('an equal log gets the vote, also a second time', () => {
+  test('grants the vote to a candidate with an equal log, also repeatedly', () => {
     expect(rules.mayGrantVote(ballot)).toBe(true)
     expect(rules.mayGrantVote({ ...ballot, votedFor: 'm2' })).toBe(true)
   })
 
-  test('who voted for another in this term does not vote again', () => {
+  test('denies a second candidate in the same term', () => {
     expect(rules.mayGrantVote({ ...ballot, votedFor: 'm3' })).toBe(false)
   })
 
-  test('length and last term are two tests of their own: a newer but shorter log is denied', () => {
+  test('checks last index and last term independently', () => {
     const newer = { ...ballot, candidateLastTerm: 3 }
 
     expect(rules.mayGrantVote({ ...newer, candidateLastIndex: 4 })).toBe(false)
@@ -36,7 +36,7 @@ describe('mayGrantVote (spec section 5, vote handling 4 and 5)', () => {
     expect(rules.mayGrantVote({ ...newer, candidateLastIndex: 6 })).toBe(true)
   })
 
-  test('two logs can deny each other for ever: longer here, newer there', () => {
+  test('lets a longer log and a newer log deny each other', () => {
     const longer = { ...ballot, ownLastIndex: 5, ownLastTerm: 1, candidateLastIndex: 4 }
     const newer = { ...ballot, ownLastIndex: 4, candidateLastIndex: 5, candidateLastTerm: 1 }
 
@@ -44,7 +44,7 @@ describe('mayGrantVote (spec section 5, vote handling 4 and 5)', () => {
   })
 })
 
-describe('fits (spec section 13, S9)', () => {
+describe('logMatches', () => {
   const position = {
     prevLogIndex: 4,
     prevLogTerm: 1,
@@ -54,27 +54,27 @@ describe('fits (spec section 13, S9)', () => {
     ownTerm: 1,
   }
 
-  test('an append may cut behind the committed part where the terms agree', () => {
+  test('accepts a matching term at or after the commit index', () => {
     expect(rules.logMatches(position)).toBe(true)
     expect(rules.logMatches({ ...position, prevLogIndex: 3 })).toBe(true)
     expect(rules.logMatches({ ...position, prevLogIndex: 6 })).toBe(true)
   })
 
-  test('it is refused below the commit index, beyond the end, and where the terms differ', () => {
+  test('rejects an index below the commit index or beyond the log, and a term mismatch', () => {
     expect(rules.logMatches({ ...position, prevLogIndex: 2 })).toBe(false)
     expect(rules.logMatches({ ...position, prevLogIndex: 7, ownTerm: -1 })).toBe(false)
     expect(rules.logMatches({ ...position, ownTerm: 2 })).toBe(false)
   })
 
-  test('at the start of the log no term is looked at', () => {
+  test('does not check the term at the compaction point', () => {
     const atStart = { ...position, prevLogIndex: 3, startIndex: 3, prevLogTerm: 9 }
 
     expect(rules.logMatches(atStart)).toBe(true)
   })
 })
 
-describe('committable (spec section 5, leader)', () => {
-  test('the quorum-th largest index counts once enough are synced', () => {
+describe('committableIndex', () => {
+  test('is the highest index held by a quorum, once a quorum is synced', () => {
     const count = { matchIndexes: [9, 4, 7], syncedCount: 2, quorum: 2 }
 
     expect(rules.committableIndex(count)).toBe(7)
@@ -85,7 +85,7 @@ describe('committable (spec section 5, leader)', () => {
   })
 })
 
-describe('stepBack (spec section 5, leader)', () => {
+describe('prevIndexAfterRejection', () => {
   const rejection = {
     prevLogIndex: 9,
     requestTerm: 2,
@@ -94,11 +94,11 @@ describe('stepBack (spec section 5, leader)', () => {
     replyCommitIndex: 3,
   }
 
-  test('a peer that committed further is taken at its word', () => {
+  test('skips forward to the commit index of a peer that is ahead', () => {
     expect(rules.prevIndexAfterRejection({ ...rejection, replyCommitIndex: 12 })).toBe(12)
   })
 
-  test('otherwise one step back, or to the end of a shorter log', () => {
+  test('steps back by one entry, or to the end of a shorter log', () => {
     expect(rules.prevIndexAfterRejection(rejection)).toBe(8)
     expect(rules.prevIndexAfterRejection({ ...rejection, replyIndex: 4 })).toBe(4)
     expect(
@@ -106,18 +106,18 @@ describe('stepBack (spec section 5, leader)', () => {
     ).toBe(0)
   })
 
-  test('a higher term changes nothing: the leader is about to step down', () => {
+  test('stays the same if the reply has a higher term', () => {
     expect(
       rules.prevIndexAfterRejection({ ...rejection, replyTerm: 3, replyCommitIndex: 12 }),
     ).toBe(9)
   })
 })
 
-test('a member campaigns with at least one entry (spec section 5, follower)', () => {
+test('a member campaigns only if its log is not empty', () => {
   expect([0, 1, 7].map(rules.mayCampaign)).toEqual([false, true, true])
 })
 
-test('exactly a quorum of votes makes a leader (spec section 5, candidate)', () => {
+test('a candidate wins when its votes equal the quorum', () => {
   expect([rules.winsElection(1, 2), rules.winsElection(2, 2), rules.winsElection(3, 2)]).toEqual([
     false,
     true,

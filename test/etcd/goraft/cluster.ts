@@ -24,11 +24,11 @@ import { step } from '../../../src/etcd/goraft/step.ts'
 export const HEARTBEAT_US = 50_000
 const ELECTION_US = 200_000
 const LATENCY_US = 300
-/** A dial that nobody answers, and the little time around it. */
+/** Duration of a connection attempt that times out: 50 ms plus overhead. */
 export const DIAL_US = 50_900
 const RESPONSE_TIMEOUT_US = 350_000
 
-/** A command of the tests; joins and removals name a member. */
+/** `member` is the subject of a join or remove command. */
 export interface TestCommand extends Command {
   readonly member: string
 }
@@ -43,7 +43,6 @@ export function settings(name: string): RaftSettings {
   return { name, rules: REAL_GORAFT_RULES, heartbeatUs: HEARTBEAT_US, electionUs: ELECTION_US }
 }
 
-/** Everything that waits. */
 export function takeEffects(raft: GoRaft): Effect[] {
   const effects: Effect[] = []
   for (let effect = takeEffect(raft); effect !== undefined; effect = takeEffect(raft)) {
@@ -52,13 +51,13 @@ export function takeEffects(raft: GoRaft): Effect[] {
   return effects
 }
 
-/** Hands one input in and gives all effects of it. */
+/** Steps the member with one input and returns the resulting effects. */
 export function feed(raft: GoRaft, input: RaftInput, nowUs = 0): Effect[] {
   step(raft, input, nowUs)
   return takeEffects(raft)
 }
 
-/** Joins of all members, committed: what a cluster looks like after its members joined. */
+/** The log of a new cluster: one join command per member. */
 export function bootstrapLog(names: readonly string[]): LogEntry[] {
   return names.map((name, position) => ({
     index: position + 1,
@@ -67,7 +66,7 @@ export function bootstrapLog(names: readonly string[]): LogEntry[] {
   }))
 }
 
-/** A member with all others as peers and their joins in its log, started at time 0. */
+/** Creates a started follower that has applied the joins of all `names`. */
 export function memberOf(name: string, names: readonly string[]): GoRaft {
   return startMember(settings(name), bootstrapLog(names))
 }
@@ -88,7 +87,7 @@ export const EMPTY_DISK = {
   commitIndex: 0,
 }
 
-/** Applies what is committed, as an owner does. */
+/** Applies the committed entries, as the driver does. */
 export function applyAll(raft: GoRaft, nowUs: number, seen: (entry: LogEntry) => void): void {
   for (let entry = nextCommitted(raft); entry !== undefined; entry = nextCommitted(raft)) {
     const { name, member } = entry.command as TestCommand
@@ -98,7 +97,7 @@ export function applyAll(raft: GoRaft, nowUs: number, seen: (entry: LogEntry) =>
   }
 }
 
-/** A message, outcome or timer on its way. */
+/** A request, reply or failure notification in transit. */
 export type Delivery = {
   readonly to: string
   readonly dueUs: number
@@ -126,19 +125,18 @@ export type Delivery = {
     }
 )
 
-/** Adds the fields that every flight has. */
 type Unscheduled<T> = T extends Delivery ? Omit<T, 'dueUs' | 'sequence'> : never
 
-/** A few members, a pool of messages and a clock. Timers fire only in `run`. */
+/** A minimal driver for several members, with a network and a clock. Timers fire only in `run`. */
 export class Cluster {
   readonly members = new Map<string, GoRaft>()
   readonly applied = new Map<string, LogEntry[]>()
   readonly effects: { readonly member: string; readonly atUs: number; readonly effect: Effect }[] =
     []
-  /** Names that led, by term. */
+  /** The members that became leader, by term. */
   readonly leaders = new Map<number, Set<string>>()
   readonly isolated = new Set<string>()
-  /** Sees every input: a clone from before it, and the member after it. */
+  /** Called after each input, with a clone of the member from before it. */
   watch?: (before: GoRaft, input: RaftInput, after: GoRaft) => void
   deliveries: Delivery[] = []
   nowUs = 0
@@ -176,7 +174,7 @@ export class Cluster {
     if (before) this.watch?.(before, input, raft)
   }
 
-  /** Isolates members: nothing leaves or reaches them any more. */
+  /** Partitions each named member from all others. */
   isolate(...names: string[]): void {
     for (const name of names) this.isolated.add(name)
   }
@@ -185,7 +183,7 @@ export class Cluster {
     this.isolated.clear()
   }
 
-  /** Hands one flight in, whatever its time. */
+  /** Delivers a message immediately, regardless of its due time. */
   deliver(delivery: Delivery): void {
     this.deliveries = this.deliveries.filter((other) => other !== delivery)
     switch (delivery.kind) {
@@ -228,7 +226,7 @@ export class Cluster {
     }
   }
 
-  /** Loses one flight; whoever waits for an answer to an append is told at once. */
+  /** Drops a message. For an append or its reply, the leader sees the failure immediately. */
   lose(delivery: Delivery): void {
     this.deliveries = this.deliveries.filter((other) => other !== delivery)
     if (delivery.kind === 'append-request') {
@@ -240,7 +238,7 @@ export class Cluster {
     }
   }
 
-  /** Lets time pass: timers fire, flights arrive. */
+  /** Advances time, firing timers and delivering messages. */
   run(untilUs: number): void {
     for (let handled = 0; handled < 200_000; handled += 1) {
       const next = this.next()

@@ -14,7 +14,7 @@ function leaderWith(commandCount: number) {
   return raft
 }
 
-test('a snapshot is due when more than the threshold was committed since the last', () => {
+test('a snapshot is due once the entries committed since the last one exceed the threshold', () => {
   const raft = leaderWith(99)
 
   expect([isSnapshotDue(raft, 99), isSnapshotDue(raft, 100)]).toEqual([true, false])
@@ -22,7 +22,7 @@ test('a snapshot is due when more than the threshold was committed since the las
   expect(isSnapshotDue(raft, 0)).toBe(false)
 })
 
-test('a snapshot keeps the last 200 entries (spec section 9)', () => {
+test('compaction retains the last 200 entries', () => {
   const raft = leaderWith(1000)
 
   expect(takeSnapshot(raft)).toEqual({
@@ -35,12 +35,12 @@ test('a snapshot keeps the last 200 entries (spec section 9)', () => {
   expect([raft.log.startIndex, raft.log.lastIndex]).toEqual([802, 1002])
 })
 
-test('a short log is not compacted, and an empty one gives no snapshot', () => {
+test('a short log is not compacted, and an empty log yields no snapshot', () => {
   expect(takeSnapshot(leaderWith(50))).toMatchObject({ index: 52, startIndex: 0 })
   expect(takeSnapshot(createRaft(settings('m1')))).toBeUndefined()
 })
 
-test('a peer that needs what was compacted is offered the snapshot', () => {
+test('the leader offers a snapshot to a peer that needs compacted entries', () => {
   const raft = leaderWith(1000)
   takeSnapshot(raft)
   const joined = command('etcd:join', 'm2')
@@ -52,7 +52,7 @@ test('a peer that needs what was compacted is offered the snapshot', () => {
   expect(effects.at(-1)).toEqual({ kind: 'offer-snapshot', peer: 'm2', attempt: 1 })
 })
 
-test('after a restart from a snapshot only what follows it is applied again', () => {
+test('a restart applies only the entries after the snapshot', () => {
   const former = leaderWith(300)
   const snapshot = takeSnapshot(former)
   const entries = entriesAfter(former.log, snapshot?.startIndex ?? 0, 1000)
@@ -72,7 +72,7 @@ test('after a restart from a snapshot only what follows it is applied again', ()
   expect([applied, raft.term]).toEqual([[303], 1])
 })
 
-test('a snapshot that takes the place of entries leaves nobody waiting for them', () => {
+test('installing a snapshot drops the pending proposals that it covers', () => {
   const raft = memberOf('m1', ['m1', 'm2', 'm3'])
   feed(raft, { kind: 'election-due' })
   raft.proposals.push({ index: 3, requestId: 7 }, { index: 9, requestId: 8 })

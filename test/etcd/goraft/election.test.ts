@@ -20,8 +20,8 @@ function response(term: number, voteGranted: boolean) {
   return { kind: 'reply-vote', requestId: 7, message: { term, voteGranted } } as const
 }
 
-describe('the election timer (spec section 5, follower and candidate)', () => {
-  test('a member without entries waits on', () => {
+describe('election timeout', () => {
+  test('a member with an empty log does not campaign', () => {
     const raft = createRaft(settings('m1'))
     feed(raft, { kind: 'start' })
 
@@ -29,7 +29,7 @@ describe('the election timer (spec section 5, follower and candidate)', () => {
     expect([raft.state, raft.term]).toEqual(['follower', 0])
   })
 
-  test('a candidate forgets the leader, raises its term without announcing it, asks all', () => {
+  test('a follower clears its leader, increments its term and requests votes from all peers', () => {
     const raft = memberOf('m1', THREE)
     raft.leader = 'm3'
 
@@ -46,7 +46,7 @@ describe('the election timer (spec section 5, follower and candidate)', () => {
     ])
   })
 
-  test('a candidate whose timer runs out begins the next round', () => {
+  test('a candidate starts a new election', () => {
     const raft = memberOf('m1', THREE)
     feed(raft, { kind: 'election-due' })
 
@@ -56,7 +56,7 @@ describe('the election timer (spec section 5, follower and candidate)', () => {
     expect(raft.term).toBe(2)
   })
 
-  test('a lone member with a log elects itself and commits a nop at once', () => {
+  test('a single member elects itself and commits a nop immediately', () => {
     const raft = memberOf('m1', ['m1'])
 
     const effects = feed(raft, { kind: 'election-due' })
@@ -73,8 +73,8 @@ describe('the election timer (spec section 5, follower and candidate)', () => {
   })
 })
 
-describe('answers to a candidate', () => {
-  test('a quorum makes it leader: heartbeats start, a nop is appended, nothing is sent yet', () => {
+describe('vote replies', () => {
+  test('a quorum elects the candidate, which starts heartbeats and appends a nop without sending it', () => {
     const raft = memberOf('m1', THREE)
     feed(raft, { kind: 'election-due' })
 
@@ -91,7 +91,7 @@ describe('answers to a candidate', () => {
     expect(raft.commitTarget).toBe(3)
   })
 
-  test('answers of a former round count for nothing', () => {
+  test('replies from an earlier election and failed requests are ignored', () => {
     const raft = memberOf('m1', THREE)
     feed(raft, { kind: 'election-due' })
     feed(raft, { kind: 'election-due' })
@@ -100,7 +100,7 @@ describe('answers to a candidate', () => {
     expect(feed(raft, { kind: 'vote-failed', peer: 'm2', term: 2 })).toEqual([])
   })
 
-  test('a higher term makes it follower', () => {
+  test('a higher term makes the candidate a follower', () => {
     const raft = memberOf('m1', THREE)
     feed(raft, { kind: 'election-due' })
 
@@ -111,7 +111,7 @@ describe('answers to a candidate', () => {
     ])
   })
 
-  test('the term 2^64-1 tells it that it was removed, and is adopted all the same', () => {
+  test('the term 2^64-1 signals removal and is adopted', () => {
     const raft = memberOf('m1', THREE)
     feed(raft, { kind: 'election-due' })
 
@@ -126,15 +126,15 @@ describe('answers to a candidate', () => {
   })
 })
 
-describe('vote requests (spec section 5, vote handling in this order)', () => {
-  test('1: an unknown candidate is denied with term 2^64-1, even with a higher term', () => {
+describe('vote requests', () => {
+  test('an unknown candidate is denied with term 2^64-1, and its term is not adopted', () => {
     const raft = memberOf('m1', THREE)
 
     expect(feed(raft, voteRequest('m9', 4))).toEqual([response(REMOVED_TERM, false)])
     expect(raft.term).toBe(0)
   })
 
-  test('2: a lower term is denied with the own term', () => {
+  test('a stale request is denied with the current term', () => {
     const raft = memberOf('m1', THREE)
     feed(raft, { kind: 'election-due' })
     feed(raft, { kind: 'election-due' })
@@ -142,7 +142,7 @@ describe('vote requests (spec section 5, vote handling in this order)', () => {
     expect(feed(raft, voteRequest('m2', 1))).toEqual([response(2, false)])
   })
 
-  test('3: a leader steps down before a higher term even if it then denies the vote', () => {
+  test('a leader steps down on a higher term even if it denies the vote', () => {
     const raft = memberOf('m1', THREE)
     feed(raft, { kind: 'election-due' })
     feed(raft, voteReply('m3', 1, true))
@@ -158,7 +158,7 @@ describe('vote requests (spec section 5, vote handling in this order)', () => {
     ])
   })
 
-  test('4 and 6: one vote a term; a granted vote restarts the timer, a denied one does not', () => {
+  test('a member votes once per term, and only a granted vote resets its timer', () => {
     const raft = memberOf('m1', THREE)
     raft.leader = 'm3'
 
@@ -172,7 +172,7 @@ describe('vote requests (spec section 5, vote handling in this order)', () => {
     expect(feed(raft, voteRequest('m3', 1))).toEqual([response(1, false)])
   })
 
-  test('5: a shorter log is denied, and the timer of the follower runs on', () => {
+  test('a candidate with a shorter log is denied without resetting the timer', () => {
     const raft = memberOf('m1', THREE)
 
     expect(feed(raft, voteRequest('m2', 1, 2))).toEqual([
@@ -181,7 +181,7 @@ describe('vote requests (spec section 5, vote handling in this order)', () => {
     ])
   })
 
-  test('a member that does not run answers with a failure', () => {
+  test('a member that has not started responds with an error', () => {
     const raft = createRaft(settings('m1'))
 
     expect(feed(raft, voteRequest('m2', 1))).toEqual([{ kind: 'reply-stopped', requestId: 7 }])

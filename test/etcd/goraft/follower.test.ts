@@ -42,15 +42,15 @@ function response(term: number, index: number, commitIndex: number, success: boo
   return { kind: 'reply-append', requestId: 8, message } as const
 }
 
-describe('appends (spec section 5, follower; section 13, S9)', () => {
-  test('the leader of the equal term is taken over without an observation', () => {
+describe('AppendEntries', () => {
+  test('records the leader of the current term without a leader-changed effect', () => {
     const raft = memberOf('m1', THREE)
 
     expect(feed(raft, append(0, { prev: 3 }))).toEqual([ARM, response(0, 3, 3, true)])
     expect(raft.leader).toBe('m2')
   })
 
-  test('a higher term is announced, then the leader', () => {
+  test('reports a higher term before the new leader', () => {
     const raft = memberOf('m1', THREE)
 
     expect(feed(raft, append(4, { prev: 3 }))).toEqual([
@@ -61,7 +61,7 @@ describe('appends (spec section 5, follower; section 13, S9)', () => {
     ])
   })
 
-  test('a candidate of the same term follows', () => {
+  test('makes a candidate of the same term a follower', () => {
     const raft = memberOf('m1', THREE)
     feed(raft, { kind: 'election-due' })
 
@@ -72,7 +72,7 @@ describe('appends (spec section 5, follower; section 13, S9)', () => {
     ])
   })
 
-  test('a stale term is rejected and leaves the timer alone; a mismatch restarts it', () => {
+  test('resets the election timer on a log mismatch, but not on a stale term', () => {
     const raft = memberOf('m1', THREE)
     feed(raft, append(2, { prev: 3 }))
 
@@ -81,7 +81,7 @@ describe('appends (spec section 5, follower; section 13, S9)', () => {
     expect(feed(raft, append(2, { prev: 2 }))).toEqual([ARM, response(2, 3, 3, false)])
   })
 
-  test('entries are taken over as they are, and commit reaches at most the own end', () => {
+  test('appends the entries and caps the commit index at the last index', () => {
     const raft = memberOf('m1', THREE)
     const added = entries(4, 6, 0)
 
@@ -92,7 +92,7 @@ describe('appends (spec section 5, follower; section 13, S9)', () => {
     ])
   })
 
-  test('everything behind the place is cut, even what is then sent again', () => {
+  test('truncates everything after prevLogIndex, including matching entries', () => {
     const raft = memberOf('m1', THREE)
     const added = entries(4, 6, 0)
     feed(raft, append(0, { prev: 3, entries: added }))
@@ -105,7 +105,7 @@ describe('appends (spec section 5, follower; section 13, S9)', () => {
     ])
   })
 
-  test('clients whose entries are cut are told, in log order', () => {
+  test('fails the proposals of truncated entries in log order', () => {
     const raft = memberOf('m1', THREE)
     feed(raft, { kind: 'election-due' })
     feed(raft, {
@@ -129,7 +129,7 @@ describe('appends (spec section 5, follower; section 13, S9)', () => {
     ])
   })
 
-  test('an append of the term that this member leads kills the process', () => {
+  test('panics a leader of the same term', () => {
     const raft = memberOf('m1', THREE)
     feed(raft, { kind: 'election-due' })
     feed(raft, {
@@ -145,7 +145,7 @@ describe('appends (spec section 5, follower; section 13, S9)', () => {
     expect(raft.state).toBe('stopped')
   })
 
-  test('an idle heartbeat is answered with the very same object', () => {
+  test('reuses the reply object for identical heartbeats', () => {
     const raft = memberOf('m1', THREE)
     const responses = [1, 2].map(() => {
       step(raft, append(0, { prev: 3 }), 0)
@@ -158,20 +158,20 @@ describe('appends (spec section 5, follower; section 13, S9)', () => {
   })
 })
 
-describe('late heartbeats (spec section 5: 0.8 T, once in 5 s)', () => {
+describe('late heartbeat warning', () => {
   const late = (raft: ReturnType<typeof memberOf>, nowUs: number) =>
     feed(raft, append(0, { prev: 3 }), nowUs).filter(
       (effect) => effect.kind === 'heartbeat-near-timeout',
     )
 
-  test('a gap of more than 160 ms is a warning, one of 160 ms is not', () => {
+  test('is emitted when the gap exceeds 80% of the election timeout', () => {
     const raft = memberOf('m1', THREE)
 
     expect(late(raft, 160_000)).toEqual([])
     expect(late(raft, 320_001)).toEqual([{ kind: 'heartbeat-near-timeout', gapUs: 160_001 }])
   })
 
-  test('no second warning within 5 s', () => {
+  test('is emitted at most once in 5 s', () => {
     const raft = memberOf('m1', THREE)
     const times = [170_000, 340_000, 5_160_000, 5_340_000]
 

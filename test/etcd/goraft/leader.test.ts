@@ -12,7 +12,7 @@ import { applyAll, command, DIAL_US, feed, HEARTBEAT_US, memberOf, settings } fr
 
 const THREE = ['m1', 'm2', 'm3']
 
-/** m1 of three, elected in term 1, its nop at index 4. */
+/** Returns m1 as the leader of three members in term 1, with its nop at index 4. */
 function leader(): GoRaft {
   const raft = memberOf('m1', THREE)
   feed(raft, { kind: 'election-due' })
@@ -33,10 +33,10 @@ function reply(raft: GoRaft, peer: string, attempt: number, overrides: Partial<A
   return feed(raft, { kind: 'append-reply', peer, attempt, reply: full })
 }
 
-describe('founding (spec section 2, BOOTSTRAP)', () => {
+describe('bootstrap', () => {
   const join = command('etcd:join', 'm1')
 
-  test('the self-join makes the first member leader of term 0 at once, join before nop', () => {
+  test('makes the first member leader of term 0, with its join before the nop', () => {
     const raft = createRaft(settings('m1'))
     feed(raft, { kind: 'start' })
 
@@ -52,7 +52,7 @@ describe('founding (spec section 2, BOOTSTRAP)', () => {
     expect([raft.term, raft.commitTarget]).toEqual([0, 2])
   })
 
-  test('with a log it is refused', () => {
+  test('is rejected if the log is not empty', () => {
     const raft = memberOf('m1', ['m1'])
 
     expect(feed(raft, { kind: 'bootstrap', command: join, requestId: 5 })).toEqual([
@@ -61,8 +61,8 @@ describe('founding (spec section 2, BOOTSTRAP)', () => {
   })
 })
 
-describe('proposals (spec section 5, leader)', () => {
-  test('followers refuse them', () => {
+describe('proposals', () => {
+  test('are rejected by a follower', () => {
     const raft = memberOf('m1', THREE)
 
     expect(feed(raft, { kind: 'propose', command: command('a'), requestId: 5 })).toEqual([
@@ -70,7 +70,7 @@ describe('proposals (spec section 5, leader)', () => {
     ])
   })
 
-  test('a lone leader commits at once; entries are applied one at a time (S12)', () => {
+  test('commit immediately without peers, and are applied one at a time', () => {
     const raft = createRaft(settings('m1'))
     feed(raft, { kind: 'start' })
     feed(raft, { kind: 'bootstrap', command: command('etcd:join', 'm1'), requestId: 5 })
@@ -86,7 +86,7 @@ describe('proposals (spec section 5, leader)', () => {
     ])
   })
 
-  test('they leave with the next tick only', () => {
+  test('are not sent before the next heartbeat', () => {
     const raft = leader()
     const effects = feed(raft, { kind: 'propose', command: command('a'), requestId: 5 })
 
@@ -95,8 +95,8 @@ describe('proposals (spec section 5, leader)', () => {
   })
 })
 
-describe('appends', () => {
-  test('the first one after an election carries the nop behind the whole old log', () => {
+describe('replication', () => {
+  test('the first append after an election carries only the nop', () => {
     const raft = leader()
 
     expect(tick(raft, 'm2')).toEqual([
@@ -116,7 +116,7 @@ describe('appends', () => {
     ])
   })
 
-  test('commit needs a quorum that acknowledged an entry of this term', () => {
+  test('an entry commits when a quorum acknowledges an entry of the current term', () => {
     const raft = leader()
     const first = sent(tick(raft, 'm2'))
 
@@ -125,7 +125,7 @@ describe('appends', () => {
     expect([raft.commitTarget, [...raft.synced]]).toEqual([4, ['m1', 'm2']])
   })
 
-  test('an acknowledged heartbeat alone commits nothing', () => {
+  test('a rejected append commits nothing', () => {
     const raft = leader()
     const entry = sent(tick(raft, 'm2'))
     reply(raft, 'm2', entry.attempt, { success: false })
@@ -134,7 +134,7 @@ describe('appends', () => {
     expect(raft.commitTarget).toBe(3)
   })
 
-  test('an idle heartbeat is the very same message', () => {
+  test('identical heartbeats reuse the request object', () => {
     const raft = leader()
     for (let round = 0; round < 2; round += 1) {
       reply(raft, 'm2', sent(tick(raft, 'm2')).attempt, { commitIndex: 4 })
@@ -146,7 +146,7 @@ describe('appends', () => {
     expect(third.message.entries).toEqual([])
   })
 
-  test('while an answer is outstanding one tick is kept, and acted upon at once', () => {
+  test('one tick is held while an RPC is in flight, and sent when it completes', () => {
     const raft = leader()
     const first = sent(tick(raft, 'm2'))
 
@@ -158,7 +158,7 @@ describe('appends', () => {
     expect(reply(raft, 'm2', 2, {})).toEqual([])
   })
 
-  test('an answer to anything but the outstanding append is lost', () => {
+  test('a reply to an RPC that has already failed is ignored', () => {
     const raft = leader()
     const first = sent(tick(raft, 'm2'))
     feed(raft, { kind: 'append-failed', peer: 'm2', attempt: first.attempt })
@@ -167,7 +167,7 @@ describe('appends', () => {
     expect(raft.commitTarget).toBe(3)
   })
 
-  test('a rejection takes one step back per tick, or to the end of a shorter log', () => {
+  test('each rejection moves prevLogIndex back by one entry', () => {
     const raft = leader()
     const prevs = [2, 1, 0].map((index) => {
       const { attempt, message } = sent(tick(raft, 'm2'))
@@ -178,7 +178,7 @@ describe('appends', () => {
     expect(prevs).toEqual([3, 2, 1])
   })
 
-  test('a higher term in an answer deposes the leader', () => {
+  test('the leader steps down on a higher term in a reply', () => {
     const raft = leader()
 
     expect(reply(raft, 'm2', sent(tick(raft, 'm2')).attempt, { term: 9, success: false })).toEqual([
@@ -191,7 +191,7 @@ describe('appends', () => {
     ])
   })
 
-  test('a peer that claims more than the leader has ends the leader', () => {
+  test('the leader panics if a peer has committed beyond the end of its log', () => {
     const raft = leader()
     const { attempt } = sent(tick(raft, 'm2'))
     reply(raft, 'm2', attempt, { success: false, index: 40, commitIndex: 40 })
@@ -201,7 +201,7 @@ describe('appends', () => {
     ])
   })
 
-  test('at most 2000 entries a request, but the whole log from its very start', () => {
+  test('an append has at most 2000 entries, unless it starts at the beginning of the log', () => {
     const raft = leader()
     for (let count = 0; count < 2500; count += 1) {
       feed(raft, { kind: 'propose', command: command('a'), requestId: 0 })
@@ -214,8 +214,8 @@ describe('appends', () => {
   })
 })
 
-describe('heartbeat warnings (spec section 5, section 13 S10 and S11)', () => {
-  /** All lines while every attempt takes `attemptUs`. */
+describe('heartbeat timeout warnings', () => {
+  /** Returns [missed, backoff] of each warning when every append fails after `attemptUs`. */
   function lines(raft: GoRaft, attemptUs: number, untilUs: number): unknown[] {
     const found: unknown[] = []
     for (let nowUs = attemptUs; nowUs <= untilUs; nowUs += attemptUs) {
@@ -230,7 +230,7 @@ describe('heartbeat warnings (spec section 5, section 13 S10 and S11)', () => {
     return found
   }
 
-  test('a silent peer: 1, 40, 118, 275 missed, back-off 2, 4, 8, 15 s', () => {
+  test('report 1, 40, 118 and 275 missed heartbeats when connections time out', () => {
     expect(lines(leader(), DIAL_US, 15_000_000)).toEqual([
       [1, 2],
       [40, 4],
@@ -239,7 +239,7 @@ describe('heartbeat warnings (spec section 5, section 13 S10 and S11)', () => {
     ])
   })
 
-  test('a refusing peer, on every tick: 1, 40, 119', () => {
+  test('report 1, 40 and 119 missed heartbeats when connections are refused', () => {
     expect(lines(leader(), HEARTBEAT_US, 7_000_000)).toEqual([
       [1, 2],
       [40, 4],
@@ -247,7 +247,7 @@ describe('heartbeat warnings (spec section 5, section 13 S10 and S11)', () => {
     ])
   })
 
-  test('back-off stays at 15 s, and an answer begins anew', () => {
+  test('back off to at most 15 s, and reset after a reply', () => {
     const raft = leader()
     const backoffs = lines(raft, HEARTBEAT_US, 45_000_000).map((line) => (line as number[])[1])
     const { attempt } = sent(tick(raft, 'm2'))
@@ -258,7 +258,7 @@ describe('heartbeat warnings (spec section 5, section 13 S10 and S11)', () => {
   })
 })
 
-test('a stopped leader stops its heartbeats; a second stop is only observed', () => {
+test('stopping a leader stops its heartbeats, and a second stop only reports the state', () => {
   const raft = leader()
   applyAll(raft, 0, () => {})
 

@@ -22,7 +22,7 @@ function fill(log: RaftLog, count: number, term: number): void {
   }
 }
 
-/** What a log is: everything that can be asked of it. */
+/** The observable state of a log. */
 function contents(log: RaftLog) {
   const { startIndex, startTerm, lastIndex, lastTerm } = log
   const entries = entriesAfter(log, startIndex, lastIndex)
@@ -46,7 +46,7 @@ const operations = fc.array(
   { maxLength: 20 },
 )
 
-/** The same log as a plain list. */
+/** Reference model: a log backed by an array. */
 interface Plain {
   startIndex: number
   startTerm: number
@@ -80,14 +80,14 @@ function perform(log: RaftLog, plain: Plain, operation: Operation, term: number)
   }
 }
 
-test('a log and its clones behave like plain lists, whatever is done to either', () => {
+test('a log and its clones behave like independent arrays', () => {
   fc.assert(
     fc.property(operations, (list) => {
       const logs = [createLog(0, 0)]
       const plains: Plain[] = [{ startIndex: 0, startTerm: 0, entries: [] }]
 
       list.forEach((operation, term) => {
-        // The newest and the oldest log go on, so that both sides of a fork are written to.
+        // Modify the oldest and the newest log, so that both sides of a clone are written to.
         for (const position of new Set([0, logs.length - 1])) {
           const log = logs[position]
           const plain = plains[position]
@@ -105,7 +105,7 @@ test('a log and its clones behave like plain lists, whatever is done to either',
   )
 })
 
-test('entries outside the log are undefined, and the term of the compacted end is known', () => {
+test('compacted entries are gone, but the term at the compaction point is kept', () => {
   const log = createLog(0, 0)
   fill(log, 5, 1)
   fill(log, 5, 2)
@@ -119,7 +119,7 @@ test('entries outside the log are undefined, and the term of the compacted end i
   expect([termAt(log, 5), termAt(log, 6), termAt(log, 11)]).toEqual([-1, 2, -1])
 })
 
-test('asking behind the end gives the shared empty list; a limit cuts the answer', () => {
+test('entriesAfter returns no entries at the end of the log and respects its limit', () => {
   const log = createLog(0, 0)
   fill(log, 5, 1)
 

@@ -13,7 +13,7 @@ import {
   takeEffects,
 } from './cluster.ts'
 
-/** m1 alone, leading term 1, nothing applied twice. */
+/** Returns m1 as the leader of a single-member cluster in term 1. */
 function loneLeader() {
   const raft = memberOf('m1', ['m1'])
   feed(raft, { kind: 'election-due' })
@@ -21,7 +21,7 @@ function loneLeader() {
 }
 
 describe('addPeer', () => {
-  test('the quorum rises at once and the leader starts its heartbeat', () => {
+  test('raises the quorum immediately and starts a heartbeat on the leader', () => {
     const raft = loneLeader()
 
     addPeer(raft, 'm2', 9_000)
@@ -33,7 +33,7 @@ describe('addPeer', () => {
     expect([quorumOf(raft), lastActivityUs(raft, 'm2')]).toEqual([2, 9_000])
   })
 
-  test('adding oneself or a known peer changes nothing', () => {
+  test('ignores the member itself and known peers', () => {
     const raft = memberOf('m1', ['m1', 'm2'])
 
     addPeer(raft, 'm1', 0)
@@ -42,7 +42,7 @@ describe('addPeer', () => {
     expect([takeEffects(raft), [...raft.peers.keys()]]).toEqual([[], ['m2']])
   })
 
-  test('a joiner that the leader cannot reach freezes a cluster of one (spec section 5, flaw 3)', () => {
+  test('blocks commits in a single-member cluster if the new peer is unreachable', () => {
     const raft = loneLeader()
     const committed = raft.commitTarget
     addPeer(raft, 'm2', 0)
@@ -55,7 +55,7 @@ describe('addPeer', () => {
 })
 
 describe('removePeer', () => {
-  test('the quorum falls at once; the removed peer gets one more append', () => {
+  test('lowers the quorum immediately and sends a final append', () => {
     const raft = loneLeader()
     addPeer(raft, 'm2', 0)
     takeEffects(raft)
@@ -67,7 +67,7 @@ describe('removePeer', () => {
     expect(quorumOf(raft)).toBe(1)
   })
 
-  test('with an append outstanding the last one waits for its outcome', () => {
+  test('delays the final append until the RPC in flight completes', () => {
     const raft = loneLeader()
     addPeer(raft, 'm2', 0)
     feed(raft, { kind: 'heartbeat-due', peer: 'm2' })
@@ -81,7 +81,7 @@ describe('removePeer', () => {
     expect([raft.peers.size, raft.removedPeers.size]).toEqual([0, 0])
   })
 
-  test('a follower just drops it, and an unknown name changes nothing', () => {
+  test('sends nothing on a follower and ignores unknown names', () => {
     const raft = memberOf('m1', ['m1', 'm2'])
 
     removePeer(raft, 'm2')
@@ -91,7 +91,7 @@ describe('removePeer', () => {
   })
 })
 
-test('a joiner gets the whole log with the first append, one tick after its join is applied', () => {
+test('a joining member receives the whole log one heartbeat after its join is applied', () => {
   const cluster = new Cluster(['m1'], 1)
   cluster.run(1_000_000)
   const joiner = createRaft(settings('m2'))

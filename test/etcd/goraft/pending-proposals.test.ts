@@ -14,7 +14,7 @@ const anyOperation = fc.oneof(
   fc.record({ kind: fc.constant('cut' as const), index, to: index }),
 )
 
-test('tickets are found as in a map by index, and stand in its order', () => {
+test('pending proposals behave like a map sorted by index', () => {
   fc.assert(
     fc.property(fc.array(anyOperation), (operations) => {
       const proposals: PendingProposals = []

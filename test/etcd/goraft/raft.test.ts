@@ -9,14 +9,14 @@ const entries = [
   { index: 4, term: 6, command: command('b') },
 ]
 
-describe('a restart (spec section 2, RESTART 1 and 6)', () => {
-  test('the term is that of the last entry, the vote is forgotten', () => {
+describe('restoreRaft', () => {
+  test('takes the term from the last entry and forgets the vote', () => {
     const raft = restoreRaft(settings('m1'), { ...EMPTY_DISK, entries, commitIndex: 2 })
 
     expect([raft.state, raft.term, raft.votedFor, raft.leader]).toEqual(['initialized', 6, '', ''])
   })
 
-  test('only what the conf file knew as committed is applied before the start', () => {
+  test('applies only the entries up to the commit index in the conf file', () => {
     const raft = restoreRaft(settings('m1'), { ...EMPTY_DISK, entries, commitIndex: 3 })
     const applied: number[] = []
     applyAll(raft, 0, (entry) => applied.push(entry.index))
@@ -29,14 +29,14 @@ describe('a restart (spec section 2, RESTART 1 and 6)', () => {
     ])
   })
 
-  test('a conf file ahead of a log that lost its end counts up to that end', () => {
+  test('caps the commit index at the end of the log', () => {
     const raft = restoreRaft(settings('m1'), { ...EMPTY_DISK, entries, commitIndex: 40 })
 
     expect(raft.commitTarget).toBe(4)
   })
 })
 
-test('effects come out once, in order, also when more arise in between', () => {
+test('effects are dequeued once and in order, even if more are added meanwhile', () => {
   const raft = restoreRaft(settings('m1'), { ...EMPTY_DISK, entries, commitIndex: 4 })
   step(raft, { kind: 'start' }, 0)
   const kinds = [takeEffect(raft)?.kind]
@@ -52,7 +52,7 @@ test('effects come out once, in order, also when more arise in between', () => {
   ])
 })
 
-test('a clone of a member whose effects wait is equal and has them, too', () => {
+test('a clone includes the effects that are still queued', () => {
   const raft = restoreRaft(settings('m1'), { ...EMPTY_DISK, entries, commitIndex: 4 })
   step(raft, { kind: 'start' }, 0)
   takeEffect(raft)

@@ -18,7 +18,9 @@ import {
 
 const KINDS = ['deliver', 'tick', 'propose', 'lose', 'repeat-vote', 'election'] as const
 
-/** One move of a hostile scheduler. Numbers choose among what is there, modulo its count. */
+/**
+ * Steps of an adversarial scheduler. `choice` selects a member or a message, modulo their number.
+ */
 const moves = fc.array(
   fc.record({
     kind: fc.oneof(
@@ -73,7 +75,7 @@ function transport(cluster: Cluster, delivery: Delivery, kind: string): void {
   if (kind === 'deliver') cluster.deliver(delivery)
   if (kind === 'lose') cluster.lose(delivery)
   if (kind === 'repeat-vote' && delivery.kind === 'vote-request') {
-    // The copy's answer goes nowhere: one HTTP request has one answer.
+    // The reply to the duplicate is discarded: an HTTP request has only one response.
     cluster.input(delivery.to, { kind: delivery.kind, requestId: -1, message: delivery.message })
   }
 }
@@ -82,7 +84,7 @@ function logOf(raft: GoRaft) {
   return entriesAfter(raft.log, raft.log.startIndex, raft.log.lastIndex)
 }
 
-/** Every pair of logs agrees up to the last place where index and term agree. */
+/** Violations of Log Matching: logs that differ before an entry with the same index and term. */
 function disagreements(cluster: Cluster): unknown[] {
   const found: unknown[] = []
   const members = [...cluster.members.values()]
@@ -103,7 +105,7 @@ function disagreements(cluster: Cluster): unknown[] {
   return found
 }
 
-/** Places where two members applied different entries. */
+/** Violations of State Machine Safety: different entries applied at the same index. */
 function conflicts(cluster: Cluster): unknown[] {
   const found: unknown[] = []
   const sequences = [...cluster.applied.values()]
@@ -122,8 +124,8 @@ const severalLeaders = (cluster: Cluster) =>
 
 const panics = (cluster: Cluster) => cluster.effects.filter(({ effect }) => effect.kind === 'panic')
 
-describe('without restarts, and when no append arrives late', () => {
-  test('one leader a term, logs match, committed entries stay, healing brings progress', () => {
+describe('without restarts or delayed appends', () => {
+  test('the cluster is safe and commits again after the faults stop', () => {
     fc.assert(
       fc.property(clusters, (schedule) => {
         const cluster = play(schedule)
@@ -145,7 +147,7 @@ describe('without restarts, and when no append arrives late', () => {
     )
   })
 
-  test('the same holds in the midst of the storm', () => {
+  test('the cluster is safe immediately after the faults', () => {
     fc.assert(
       fc.property(clusters, (schedule) => {
         const cluster = play(schedule)
@@ -160,8 +162,8 @@ describe('without restarts, and when no append arrives late', () => {
   })
 })
 
-describe('a sabotaged rule is found out by the same storms', () => {
-  /** How many of 300 stories break something. */
+describe('the random schedules detect an injected bug', () => {
+  /** Returns how many of 300 schedules violate a safety property. */
   function countViolations(rules: Partial<GoRaftRules>): number {
     const schedules = fc.sample(clusters, { numRuns: 300, seed: 7 })
     return schedules.filter((schedule) => {
@@ -176,13 +178,16 @@ describe('a sabotaged rule is found out by the same storms', () => {
   }
 
   const injectedBugs: readonly [string, Partial<GoRaftRules>][] = [
-    ['one vote too few is a quorum', { quorum: (memberCount) => Math.floor(memberCount / 2) }],
-    ['votes are given away freely', { mayGrantVote: () => true }],
+    ['the quorum is one too small', { quorum: (memberCount) => Math.floor(memberCount / 2) }],
+    ['every vote is granted', { mayGrantVote: () => true }],
     [
-      'appends always fit where they can',
+      'appends skip the consistency check',
       { logMatches: (place) => place.prevLogIndex <= place.lastIndex },
     ],
-    ['the longest log counts', { committableIndex: (count) => Math.max(...count.matchIndexes) }],
+    [
+      'entries commit without a quorum',
+      { committableIndex: (count) => Math.max(...count.matchIndexes) },
+    ],
   ]
 
   test.each(injectedBugs)('%s', (_name, rules) => {
@@ -191,7 +196,7 @@ describe('a sabotaged rule is found out by the same storms', () => {
   })
 })
 
-test('a clone goes on exactly like its original, and neither writes to the other', () => {
+test('a clone behaves like its original and shares no mutable state', () => {
   fc.assert(
     fc.property(clusters, (schedule) => {
       play(schedule, {
@@ -208,13 +213,13 @@ test('a clone goes on exactly like its original, and neither writes to the other
   )
 })
 
-describe('what the flaws of 0.4 break', () => {
+describe('known safety bugs of etcd 0.4', () => {
   const deliverAll = (cluster: Cluster, member: string) => {
     for (const delivery of cluster.deliveries.filter((each) => each.to === member))
       cluster.deliver(delivery)
   }
 
-  test('a voter that restarts votes twice: two leaders in a term, then a panic (flaw 5)', () => {
+  test('a restarted member votes twice, causing two leaders in one term and a panic', () => {
     const names = ['m1', 'm2', 'm3']
     const cluster = new Cluster(names, 1)
     cluster.input('m1', { kind: 'election-due' })
@@ -243,7 +248,7 @@ describe('what the flaws of 0.4 break', () => {
     ])
   })
 
-  test('an append that arrives late cuts acknowledged entries: a committed one is lost', () => {
+  test('a delayed append truncates a committed entry on a follower', () => {
     const cluster = new Cluster(['m1', 'm2', 'm3'], 1)
     cluster.input('m1', { kind: 'election-due' })
     deliverAll(cluster, 'm2')

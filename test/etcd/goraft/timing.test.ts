@@ -3,7 +3,7 @@ import { Cluster } from './cluster.ts'
 
 const SEEDS = Array.from({ length: 40 }, (_, position) => position + 1)
 
-/** Three members under a leader, at 2 s. */
+/** Runs a three-member cluster for 2 s, by which time it has a leader. */
 function settled(seed: number): { cluster: Cluster; leader: string; others: readonly string[] } {
   const names = ['m1', 'm2', 'm3']
   const cluster = new Cluster(names, seed)
@@ -13,8 +13,8 @@ function settled(seed: number): { cluster: Cluster; leader: string; others: read
   return { cluster, leader, others: names.filter((name) => name !== leader) }
 }
 
-describe('an isolated follower (spec section 5, flaw 1)', () => {
-  test('inflates its term about once in 300 ms: 33 terms in 10.1 s', () => {
+describe('a partitioned follower', () => {
+  test('increments its term about every 300 ms: 33 times in 10.1 s', () => {
     const rises = SEEDS.map((seed) => {
       const { cluster, others } = settled(seed)
       const [isolated = ''] = others
@@ -29,7 +29,7 @@ describe('an isolated follower (spec section 5, flaw 1)', () => {
     expect(Math.round(mean)).toBe(33)
   })
 
-  test('deposes a healthy leader when it comes back', () => {
+  test('deposes a healthy leader when the partition heals', () => {
     const { cluster, leader, others } = settled(1)
     const [isolated = ''] = others
     cluster.isolate(isolated)
@@ -50,8 +50,8 @@ describe('an isolated follower (spec section 5, flaw 1)', () => {
   })
 })
 
-describe('an isolated leader (spec sections 5 and 6)', () => {
-  test('stays leader for ever, while the others elect one of theirs, usually with term + 1', () => {
+describe('a partitioned leader', () => {
+  test('never steps down, while the majority elects a new leader, usually in the next term', () => {
     const outcomes = SEEDS.map((seed) => {
       const { cluster, leader, others } = settled(seed)
       const { term } = cluster.member(leader)
@@ -66,7 +66,7 @@ describe('an isolated leader (spec sections 5 and 6)', () => {
     expect(outcomes.filter((rise) => rise === 1).length).toBeGreaterThan(SEEDS.length * 0.8)
   })
 
-  test('the successor is there 150..400 ms after the cut, a round trip more, without a split vote', () => {
+  test('is replaced within 150 to 400 ms unless the vote splits', () => {
     for (const seed of SEEDS) {
       const { cluster, leader } = settled(seed)
       const { term } = cluster.member(leader)

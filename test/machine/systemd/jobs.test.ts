@@ -5,16 +5,16 @@ import { DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
 import { World } from '../../../src/world/runtime/world.ts'
 import { Notes } from '../../etcd/v04/lab.ts'
 
-// What systemd 252 wrote into its journal for the same units and commands. What is left out on both sides: that a unit is
-// stopping or has stopped, and that one of type simple is starting.
+// The expected lines are what systemd 252 logged for the same units and commands, without
+// "Stopping" and "Stopped" lines, and without "Starting" for simple services.
 
 const SLEEP = '[Service]\nExecStart=/usr/bin/sleep infinity'
 const ONESHOT = '[Service]\nType=oneshot\nExecStart=/usr/bin'
 
-/** Units by their names without the suffix, each with its text. */
+/** Unit file contents by service name, without the suffix. */
 type Units = Readonly<Record<string, string>>
 
-/** What systemd writes when coreos-cloudinit gives these commands, one after the other. */
+/** Returns systemd's journal lines after coreos-cloudinit has issued the commands in order. */
 function journalOf(
   units: Units,
   commands: readonly string[],
@@ -28,7 +28,7 @@ function journalOf(
     const [command, name] = text.split(' ')
     return { name: `${name}.service`, command }
   })
-  // A cloud-config may be written as JSON.
+  // JSON is valid YAML.
   const userData = `#cloud-config\n${JSON.stringify({ coreos: { units: [...written, ...called] } })}`
   const notes = new Notes()
   const machine = {
@@ -60,7 +60,7 @@ function journalOf(
     .filter((text) => !simple.some(([name]) => text === `Starting ${name}.service...`))
 }
 
-/** A unit with the same other units under each of these keys. */
+/** Builds a service that lists `units` under each of the dependency settings in `keys`. */
 function needs(keys: string, units: string): string {
   const names = units.replace(/\w+/g, '$&.service')
   return `[Unit]\n${keys.replace(/\w+ ?/g, (key) => `${key.trim()}=${names}\n`)}${SLEEP}`
@@ -75,7 +75,7 @@ const FAILED = [
 
 test.each<[string, Units, readonly string[], readonly string[]]>([
   [
-    'a unit does not start when one fails that it requires and waits for',
+    'Requires= with After= fails the start job when the dependency fails',
     { prepare: `${ONESHOT}/false`, main: needs('Requires After', 'prepare') },
     ['start main'],
     [
@@ -85,13 +85,13 @@ test.each<[string, Units, readonly string[], readonly string[]]>([
     ],
   ],
   [
-    'Requires= without After= starts both at once, and the failure comes too late',
+    'Requires= without After= starts the unit before the dependency fails',
     { prepare: `${ONESHOT}/false`, main: needs('Requires', 'prepare') },
     ['start main'],
     ['Started main.service.', ...FAILED],
   ],
   [
-    'Wants= bears the failure of the other unit, and that there is none',
+    'Wants= tolerates a failed or missing dependency',
     {
       prepare: `${ONESHOT}/false`,
       main: needs('Wants After', 'prepare').replace('\n', '\nWants=no.service\n'),
@@ -100,13 +100,13 @@ test.each<[string, Units, readonly string[], readonly string[]]>([
     [...FAILED, 'Started main.service.'],
   ],
   [
-    'a requirement that is not there refuses the job, which ends the run of coreos-cloudinit',
+    'a missing required unit rejects the job and aborts coreos-cloudinit',
     { main: needs('Requires', 'no'), other: SLEEP },
     ['start main', 'start other'],
     ['Failed to apply cloud-config: Unit no.service not found.'],
   ],
   [
-    'and so does a unit that has two commands',
+    'a second ExecStart= rejects the job and aborts coreos-cloudinit',
     { main: `${SLEEP}\nExecStart=/usr/bin/true`, other: SLEEP },
     ['start main', 'start other'],
     [
@@ -115,7 +115,7 @@ test.each<[string, Units, readonly string[], readonly string[]]>([
     ],
   ],
   [
-    'Before= lets the other unit wait',
+    'Before= delays the start of the other unit',
     {
       early: `[Unit]\nBefore=late.service\n${ONESHOT}/sleep 1`,
       late: SLEEP,
@@ -130,13 +130,13 @@ test.each<[string, Units, readonly string[], readonly string[]]>([
     ],
   ],
   [
-    'what requires a unit is restarted with it, and stops with it',
+    'Requires= propagates restart and stop jobs',
     { base: SLEEP, web: needs('Requires After', 'base') },
     ['start web', 'restart base', 'stop base', 'start web'],
     [...Array(3)].flatMap(() => ['Started base.service.', 'Started web.service.']),
   ],
   [
-    'BindsTo= ends a unit with the other, however that ends',
+    'BindsTo= stops the unit when the process of its dependency exits',
     {
       base: '[Service]\nExecStart=/usr/bin/sleep 1',
       bound: needs('BindsTo After', 'base'),
@@ -150,7 +150,7 @@ test.each<[string, Units, readonly string[], readonly string[]]>([
     ],
   ],
   [
-    'Requires= does not, if no job has ended it',
+    'Requires= keeps the unit running when the process of its dependency exits',
     {
       base: '[Service]\nExecStart=/usr/bin/sleep 1',
       web: needs('Requires After', 'base'),
@@ -164,7 +164,7 @@ test.each<[string, Units, readonly string[], readonly string[]]>([
     ],
   ],
   [
-    'Conflicts= stops the other unit, and what requires it',
+    'Conflicts= stops the other unit and the units that require it',
     { base: SLEEP, web: needs('Requires After', 'base'), rival: needs('Conflicts', 'base') },
     ['start web', 'start rival', 'start web'],
     [
@@ -186,7 +186,7 @@ test.each<[string, Units, readonly string[], readonly string[]]>([
     ],
   ],
   [
-    'ExecStartPre= comes first, and must succeed unless a dash allows it to fail',
+    'ExecStartPre= runs first, and must succeed unless a dash allows it to fail',
     {
       good: `[Service]\nExecStartPre=-/usr/bin/false\nExecStartPre=/usr/bin/true\nExecStart=/usr/bin/sleep 9`,
       bad: `[Service]\nExecStartPre=/usr/bin/false\nExecStart=/usr/bin/sleep 9`,
@@ -200,7 +200,7 @@ test.each<[string, Units, readonly string[], readonly string[]]>([
     ],
   ],
   [
-    'a program that is not there ends with 203/EXEC',
+    'a missing executable exits with 203/EXEC',
     { main: '[Service]\nExecStart=/opt/bin/nothing' },
     ['start main'],
     [
@@ -210,7 +210,7 @@ test.each<[string, Units, readonly string[], readonly string[]]>([
     ],
   ],
   [
-    'jobs that wait for one another in a circle lose one',
+    'an ordering cycle is broken by deleting one job',
     {
       a: `[Unit]\nAfter=b.service\n${SLEEP}`,
       b: `[Unit]\nAfter=c.service\n${SLEEP}`,
@@ -230,7 +230,7 @@ test.each<[string, Units, readonly string[], readonly string[]]>([
   expect(journalOf(units, commands)).toEqual(expected)
 })
 
-test('a unit that fails at once is given up after five starts within ten seconds', () => {
+test('a failing unit hits the default start limit of five starts in ten seconds', () => {
   const lines = journalOf({ loop: '[Service]\nExecStart=/usr/bin/false\nRestart=always' }, [
     'start loop',
   ])
@@ -247,7 +247,7 @@ test('a unit that fails at once is given up after five starts within ten seconds
 test.each([
   ['notify', []],
   ['oneshot', ['slow.service: Main process exited, code=killed, status=15/TERM']],
-])('a service of type %s that is not up in time is ended', (type, lines) => {
+])('a service of type %s is terminated when its start times out', (type, lines) => {
   const service = `[Service]\nType=${type}\nTimeoutStartSec=1\nExecStart=/usr/bin/sleep 100`
 
   expect(journalOf({ slow: service }, ['start slow'])).toEqual([
@@ -259,7 +259,7 @@ test.each([
   ])
 })
 
-test('StartLimitBurst= and StartLimitIntervalSec= move the limit', () => {
+test('StartLimitBurst= and StartLimitIntervalSec= configure the start limit', () => {
   const limit = '[Unit]\nStartLimitIntervalSec=60\nStartLimitBurst=2\n'
   const service = '[Service]\nExecStart=/usr/bin/false\nRestart=on-failure\nRestartSec=7'
 
@@ -269,7 +269,7 @@ test('StartLimitBurst= and StartLimitIntervalSec= move the limit', () => {
   expect(lines.at(-1)).toBe('Failed to start loop.service.')
 })
 
-test('a missing EnvironmentFile= fails each attempt, and a start meanwhile waits for the next', () => {
+test('a missing EnvironmentFile= fails every attempt, and a new start job waits for the restart', () => {
   const service =
     '[Service]\nEnvironmentFile=/run/no\nExecStart=/usr/bin/true\nRestart=always\nRestartSec=3'
   const attempt = [

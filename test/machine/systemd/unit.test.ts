@@ -8,14 +8,14 @@ import { MACHINE } from '../cloudinit/seed.ts'
 const load = (name: string, files: Readonly<Record<string, string>>) =>
   loadUnit(name, new Map(Object.entries(files)), MACHINE)
 
-/** What a unit runs first, with its variables filled in. */
+/** Returns the unit's first command with its variables expanded. */
 function commandOf(unit: ReturnType<typeof load>, files: Readonly<Record<string, string>> = {}) {
   const [line] = unit?.commands ?? []
   return unit && line && expandCommand(line, unit, new Map(Object.entries(files)))
 }
 
-describe('finding (spec 8.1)', () => {
-  test('a file in /etc stands before one in /run and before the shipped one', () => {
+describe('unit lookup', () => {
+  test('prefers a file in /etc to one in /run and to the shipped unit', () => {
     const files = {
       '/run/systemd/system/etcd.service': '[Service]\nExecStart=/run/etcd\n',
       '/etc/systemd/system/etcd.service': '[Service]\nExecStart=/opt/my-etcd\n',
@@ -24,7 +24,7 @@ describe('finding (spec 8.1)', () => {
     expect(load('etcd.service', files)?.commands[0]?.program).toBe('my-etcd')
   })
 
-  test('drop-ins of all folders apply by file name', () => {
+  test('applies drop-ins from all directories in file name order', () => {
     const files = {
       '/run/systemd/system/etcd.service.d/20-cloudinit.conf': '[Service]\nEnvironment="A=1" B=1\n',
       '/etc/systemd/system/etcd.service.d/30-later.conf':
@@ -39,7 +39,7 @@ describe('finding (spec 8.1)', () => {
     expect(unit?.restartSecUs).toBe(60_000_000)
   })
 
-  test('an unknown name is not found, and an empty file masks', () => {
+  test('returns undefined for an unknown unit, and masks a unit with an empty file', () => {
     expect(load('nothing.service', {})).toBeUndefined()
     expect(load('etcd', {})).toBeUndefined()
     expect(load('etcd.service', { '/etc/systemd/system/etcd.service': '' })?.loadError).toBe(
@@ -47,7 +47,7 @@ describe('finding (spec 8.1)', () => {
     )
   })
 
-  test('the shipped fleet runs fleetd and is restarted after ten seconds', () => {
+  test('finds the shipped fleet.service, which restarts after ten seconds', () => {
     expect(load('fleet.service', {})).toMatchObject({
       commands: [{ path: '/usr/bin/fleetd', program: 'fleetd', words: [], mayFail: false }],
       description: 'fleet daemon',
@@ -58,11 +58,11 @@ describe('finding (spec 8.1)', () => {
   })
 })
 
-describe('reading (spec 8.1, 8.2)', () => {
+describe('unit file parsing', () => {
   const path = '/etc/systemd/system/x.service'
   const service = (text: string) => load('x.service', { [path]: text })
 
-  test('lines that are not understood are named and left out', () => {
+  test('warns about invalid lines and ignores them', () => {
     const unit = service('A=1\n[Etcd]\nB=2\n[Service]\nExecStart=/bin/x\n--flag=1\nword\n')
 
     expect(unit?.warnings).toEqual([
@@ -73,7 +73,7 @@ describe('reading (spec 8.1, 8.2)', () => {
     ])
   })
 
-  test('a command goes on behind a backslash, past comments', () => {
+  test('continues a line after a backslash, skipping comments', () => {
     const unit = service(
       '[Service]\nExecStart=/bin/x \\\n# note\n  --a="b c" \\\n  $MORE $' +
         '{ONE}\nEnvironment="MORE=d e" ONE=f\n',
@@ -82,7 +82,7 @@ describe('reading (spec 8.1, 8.2)', () => {
     expect(commandOf(unit)?.args).toEqual(['--a=b c', 'd', 'e', 'f'])
   })
 
-  test('a second command without reset is refused, an emptied one too', () => {
+  test('rejects a service with no ExecStart=, or with two and no reset between them', () => {
     expect(service('[Service]\nExecStart=/bin/x\nExecStart=/bin/y\n')?.loadError).toMatch(
       /^Service has more than one ExecStart= setting/,
     )
@@ -93,14 +93,14 @@ describe('reading (spec 8.1, 8.2)', () => {
     expect(service('[Service]\nExecStart=\n')?.loadError).toMatch(/^Service has no ExecStart=/)
   })
 
-  test('a quote inside a generated value makes a line that is ignored (spec 4.3)', () => {
+  test('ignores an Environment= line with an unbalanced quote', () => {
     const unit = service('[Service]\nExecStart=/bin/x\nEnvironment="ETCD_NAME=a"b"\n')
 
     expect(unit?.environment).toEqual(new Map())
     expect(unit?.warnings).toEqual([`${path}:3: Invalid syntax, ignoring: "ETCD_NAME=a"b"`])
   })
 
-  test('an environment file overrides, and a missing one stops the start', () => {
+  test('lets EnvironmentFile= override Environment=, and fails if the file is missing', () => {
     const text = '[Service]\nExecStart=/bin/x\nEnvironment=A=1\nEnvironmentFile=/etc/environment\n'
 
     const unit = service(text)
@@ -117,7 +117,7 @@ test.each([
   ["'a  b' ''", ['a  b', '']],
   ['a\\x', ['a\\x']],
   ['"a', undefined],
-])('%s splits into words', (text, words) => {
+])('splits %s into words', (text, words) => {
   expect(splitWords(text)).toEqual(words)
 })
 
@@ -132,14 +132,14 @@ test.each([
   ['$' + '{A-d}', ['']],
   ['$' + '{A', ['$' + '{A']],
   ['x$', ['x$']],
-  // A word that begins with a single dollar sign is a name as a whole.
+  // After a leading dollar sign, the whole rest of the word is the variable name.
   ['$A/n4', []],
   ['$A:2380', []],
   ['$', []],
   ['x$A/n4', ['x$A/n4']],
   ['$' + '{A B}/n4', ['/n4']],
   ['$' + '{}', ['']],
-])('%s is expanded', (word, words) => {
+])('expands variables in %s', (word, words) => {
   expect(expandWord(word, new Map([['A', '1 2']]))).toEqual(words)
 })
 
@@ -147,11 +147,11 @@ test.each([
   ['--name="n 4', ['--name=n 4']],
   ['--name=n\\ 4', ['--name=n 4']],
   ['C:\\etcd\\n4 x', ['C:etcdn4', 'x']],
-])('the value %s is split with more patience than a line', (value, words) => {
+])('tolerates open quotes and unknown escapes in the variable value %s', (value, words) => {
   expect(expandWord('$V', new Map([['V', value]]))).toEqual(words)
 })
 
-test('an environment file has comments, quotes, joined lines and CRLF', () => {
+test('parses comments, quotes, continuation lines and CRLF in an environment file', () => {
   const text = '# c\r\nA = "x y" \r\n;B=1\nC=1\\\n2\nno\nA=z\n'
 
   expect(parseEnvironmentFile(text)).toEqual(
@@ -172,7 +172,7 @@ test.each([
   ['.5', 500_000],
   ['infinity', Number.POSITIVE_INFINITY],
   ['soon', undefined],
-])('%s is a span', (text, micros) => {
+])('parses the time span %s', (text, micros) => {
   expect(parseTimeSpan(text)).toBe(micros)
 })
 
@@ -191,7 +191,7 @@ test.each([
   ['ExecStart=/usr/bin/ --name', 'Executable path specifies a directory: /usr/bin/'],
   ['ExecStart=- /bin/x', "Empty path in command line, ignoring: '- /bin/x'"],
   ['ExecStart=a/b', 'Neither a valid executable name nor an absolute path: a/b'],
-])('%s is not taken, and systemd says why', (line, message) => {
+])('warns about the invalid setting %s', (line, message) => {
   const path = '/etc/systemd/system/etcd.service.d/20-x.conf'
 
   expect(load('etcd.service', { [path]: `[Service]\n${line}\n` })?.warnings).toEqual([
@@ -199,7 +199,7 @@ test.each([
   ])
 })
 
-test('Environment= has quotes that open inside a word, and a percent sign at the end', () => {
+test('Environment= accepts quotes inside a word and a trailing percent sign', () => {
   const line = 'Environment=OPTS="--debug --count=5" NAME=\'n 4\' A="x y"z QUOTA=80%'
 
   const { environment, warnings } = load('x.service', {
@@ -215,9 +215,9 @@ test('Environment= has quotes that open inside a word, and a percent sign at the
   })
 })
 
-// etcd-member.service has an ExecStop=, etcd.service has none.
 test.each([
   [
+    // etcd-member.service has an ExecStop= setting; etcd.service does not.
     'etcd-member',
     'ExecStart=',
     'Service has no ExecStart= setting, which is only allowed for Type=oneshot services.',
@@ -240,7 +240,7 @@ test.each([
     'Service has more than one ExecStart= setting, which is only allowed for Type=oneshot services.',
   ],
   ['etcd', 'ExecStart=\nExecStart=/bin/x a; /bin/x', undefined],
-])('%s.service with %j: %s', (name, lines, message) => {
+])('validates %s.service with the drop-in %j: %s', (name, lines, message) => {
   const files = { [`/etc/systemd/system/${name}.service.d/20-test.conf`]: `[Service]\n${lines}\n` }
 
   const loadError = load(`${name}.service`, files)?.loadError
@@ -253,7 +253,7 @@ test.each([
   ['%b %v', `${MACHINE.bootId} ${MACHINE.kernel}`],
   ['%n %N %p %i %I %f', 'web@a-b.service web@a-b web a-b a/b /a/b'],
   ['100%%, 100% and %t', '100%, 100% and /run'],
-])('%j becomes %j', (text, expected) => {
+])('expands the specifiers in %j to %j', (text, expected) => {
   const path = '/etc/systemd/system/web@.service'
   const unit = load('web@a-b.service', {
     [path]: `[Unit]\nDescription=${text}\n[Service]\nExecStart=/bin/x\n`,
@@ -262,7 +262,7 @@ test.each([
   expect(unit?.description).toBe(expected)
 })
 
-test('a unit that is enabled is wanted by its target', () => {
+test('enabling a unit adds it to the Wants= of its target', () => {
   const files = new Map([
     [
       '/etc/systemd/system/web.service',
