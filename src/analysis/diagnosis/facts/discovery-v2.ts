@@ -23,7 +23,7 @@ interface Founder {
 
 /** All refusals of sized discovery in a run, in their order; nothing of edition 0.4. */
 export function v2Refusals(events: readonly Recorded[]): readonly V2Refusal[] {
-  const unsized = new Set(events.filter(isAboutState).map(({ machine }) => machine))
+  const machinesOf04 = new Set(events.filter(isAboutState).map(({ machine }) => machine))
   const alive = new Set<string>()
   const founders: Founder[] = []
   const found: V2Refusal[] = []
@@ -35,7 +35,7 @@ export function v2Refusals(events: readonly Recorded[]): readonly V2Refusal[] {
       alive.add(machine)
       founders.push({ machine, token: event.token, seq })
     }
-    if (event.kind !== 'discovery.refused' || unsized.has(machine)) continue
+    if (event.kind !== 'discovery.refused' || machinesOf04.has(machine)) continue
     const { token, reason } = event
     const own = founders.filter((founder) => founder.token === token)
     found.push({

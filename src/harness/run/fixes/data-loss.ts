@@ -4,14 +4,14 @@ import type { PlacedMember } from '../../../world/runtime/view.ts'
 import type { Simulation } from '../simulation.ts'
 
 /** What tells of writes that clients were told of. */
-const TELLING: ReadonlySet<string> = new Set([
+const WRITE_EVENTS: ReadonlySet<string> = new Set([
   ...['intervention.applied', 'client.called', 'client.answered', 'etcdctl.ended'],
 ])
 
 /** Keys that clients have written and were told of, deleted ones included: `v2 /a`, `v3 /a`. */
 function writtenIn(simulation: Simulation): readonly string[] {
   const builder = createFactsBuilder(simulation.scenario.edition)
-  for (const event of simulation.happened(TELLING)) observe(builder, event)
+  for (const event of simulation.happened(WRITE_EVENTS)) observe(builder, event)
   return [...builder.written.keys()]
 }
 

@@ -26,7 +26,7 @@ export const fullCluster: DiagnosisRule = {
     )
     return [
       ...oncePerMachine(standbys).map((one) => diagnoseStandby(facts, symptoms, one)),
-      ...oncePerMachine(full).map((one) => diagnoseSized(facts, symptoms, one)),
+      ...oncePerMachine(full).map((one) => diagnoseV2(facts, symptoms, one)),
     ]
   },
 }
@@ -52,7 +52,7 @@ function diagnoseStandby(
   }
 }
 
-function diagnoseSized(
+function diagnoseV2(
   facts: RunFacts,
   symptoms: readonly Symptom[],
   { machine, evidence }: V2Refusal,

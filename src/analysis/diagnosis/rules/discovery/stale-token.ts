@@ -19,7 +19,7 @@ export const staleToken: DiagnosisRule = {
         diagnose(facts, symptoms, one),
       ),
       ...oncePerMachine(v2Refusals(facts.events).filter(isOfGoneCluster)).map((one) =>
-        diagnoseSized(facts, symptoms, one),
+        diagnoseV2(facts, symptoms, one),
       ),
     ]),
 }
@@ -52,7 +52,7 @@ function diagnose(
   }
 }
 
-function diagnoseSized(
+function diagnoseV2(
   facts: RunFacts,
   symptoms: readonly Symptom[],
   { machine, token, evidence }: V2Refusal,
