@@ -1,7 +1,7 @@
 import { assert, present } from '../../src/base/assert.ts'
 import { fold32, foldNumber, hashText } from '../../src/base/hash.ts'
 import type { ConfState } from '../../src/etcd/raft/conf-change.ts'
-import type { RaftConfig, Surroundings } from '../../src/etcd/raft/config.ts'
+import type { RaftConfig, RaftContext } from '../../src/etcd/raft/config.ts'
 import { createRaft } from '../../src/etcd/raft/create.ts'
 import type { Entry } from '../../src/etcd/raft/log/entry.ts'
 import { MemoryStorage } from '../../src/etcd/raft/log/memory-storage.ts'
@@ -89,7 +89,7 @@ export class RaftCluster {
   now = 0
   private readonly client: Client
   private readonly network: Network
-  private readonly surroundings: Surroundings
+  private readonly surroundings: RaftContext
   private readonly nodes: Nodes
 
   constructor(size: number, seed: number, client: Client) {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { ConfChange, ConfState } from '../../src/etcd/raft/conf-change.ts'
 import type { Entry } from '../../src/etcd/raft/log/entry.ts'
-import { APPEND_THREAD, APPLY_THREAD, message } from '../../src/etcd/raft/message.ts'
+import { APPEND_THREAD, APPLY_THREAD, createMessage } from '../../src/etcd/raft/message.ts'
 import type { Ready } from '../../src/etcd/raft/ready.ts'
 import { bytesOf, quoteBytes } from './raft/format/bytes.ts'
 import {
@@ -115,7 +115,7 @@ describe('a configuration', () => {
 
 describe('a message', () => {
   test('shows the parts that it has', () => {
-    const rejection = message({ kind: 'app-resp', from: 10, to: 0, term: 3, index: 7 })
+    const rejection = createMessage({ kind: 'app-resp', from: 10, to: 0, term: 3, index: 7 })
 
     expect(describeMessage(rejection)).toBe('a->None MsgAppResp Term:3 Log:0/7')
     expect(
@@ -126,14 +126,14 @@ describe('a message', () => {
   test('gives several entries, a snapshot and responses lines of their own', () => {
     const entries = [normal(2, 'a'), normal(3, 'b')]
     const snapshot = { index: 1, term: 1, confState: SIMPLE, data: '' }
-    const app = message({ kind: 'app', from: 1, to: 2, term: 1, entries })
-    const append = message({
+    const app = createMessage({ kind: 'app', from: 1, to: 2, term: 1, entries })
+    const append = createMessage({
       kind: 'storage-append',
       from: 1,
       to: APPEND_THREAD,
       entries: entries.slice(1),
       snapshot,
-      responses: [app, message({ kind: 'storage-append-resp', from: APPLY_THREAD, to: 1 })],
+      responses: [app, createMessage({ kind: 'storage-append-resp', from: APPLY_THREAD, to: 1 })],
     })
 
     expect(describeMessage(append).split('\n')).toEqual([
@@ -152,7 +152,7 @@ describe('a message', () => {
   test('does not show a snapshot without entries behind it', () => {
     const snapshot = { index: 0, term: 0, confState: SIMPLE, data: '' }
 
-    expect(describeMessage(message({ kind: 'snap', from: 1, to: 2, snapshot }))).toBe(
+    expect(describeMessage(createMessage({ kind: 'snap', from: 1, to: 2, snapshot }))).toBe(
       '1->2 MsgSnap Term:0 Log:0/0',
     )
   })
@@ -190,7 +190,7 @@ describe('a Ready', () => {
       entries: [normal(5, 'a')],
       snapshot: { index: 3, term: 1, confState: SIMPLE, data: 'x' },
       committedEntries: [normal(4, 'b')],
-      messages: [message({ kind: 'hup', from: 1, to: 1 })],
+      messages: [createMessage({ kind: 'hup', from: 1, to: 1 })],
       mustSync: false,
     }
 

@@ -4,8 +4,8 @@ import { EMPTY_ENTRY } from '../../src/etcd/raft/log/entry.ts'
 import { createLog } from '../../src/etcd/raft/log/log.ts'
 import { MemoryStorage } from '../../src/etcd/raft/log/memory-storage.ts'
 import { createUnstable } from '../../src/etcd/raft/log/unstable.ts'
-import { message } from '../../src/etcd/raft/message.ts'
-import type { Observation } from '../../src/etcd/raft/trace-events.ts'
+import { createMessage } from '../../src/etcd/raft/message.ts'
+import type { RaftEvent } from '../../src/etcd/raft/trace-events.ts'
 import { PLAIN } from '../etcd/raft/member.ts'
 import { logLineOf } from './raft/log-line/log-line.ts'
 
@@ -21,7 +21,7 @@ const JOINT: ConfState = {
 }
 
 const VOTE = {
-  message: message({ kind: 'pre-vote', from: 12, to: 11, logTerm: 2, index: 11 }),
+  message: createMessage({ kind: 'pre-vote', from: 12, to: 11, logTerm: 2, index: 11 }),
   last: { term: 3, index: 9 },
   vote: 0,
   remainingTicks: 0,
@@ -34,8 +34,8 @@ const SNAPSHOT = {
   data: '',
 }
 
-const LATE = message({ kind: 'app-resp', from: 1, to: 11, term: 3 })
-const APPEND = message({ kind: 'app', from: 10, to: 11, logTerm: 2, index: 5 })
+const LATE = createMessage({ kind: 'app-resp', from: 1, to: 11, term: 3 })
+const APPEND = createMessage({ kind: 'app', from: 10, to: 11, logTerm: 2, index: 5 })
 
 const LOG = createLog(new MemoryStorage(), { ...PLAIN, id: 11 })
 Object.assign(LOG, { committed: 4, applied: 3, applying: 4 })
@@ -44,7 +44,7 @@ LOG.unstable.entries.put([5, 6].map((index) => ({ ...EMPTY_ENTRY, term: 1, index
 LOG.unstable.offsetInProgress = 6
 
 /** What node 11 tells, and the line that upstream logs then. */
-const CASES: readonly (readonly [Observation, string])[] = [
+const CASES: readonly (readonly [RaftEvent, string])[] = [
   [
     { ...AT, kind: 'switched-configuration', configuration: JOINT },
     'INFO b switched to configuration voters=(1 a)&&(2) autoleave',

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { GrowingList } from '../../src/base/append-only-list.ts'
-import { clone } from '../../src/etcd/raft/create.ts'
+import { cloneRaft } from '../../src/etcd/raft/create.ts'
 import { tick, ticksUntilDue } from '../../src/etcd/raft/node.ts'
 import type { Raft } from '../../src/etcd/raft/raft.ts'
 import { hasReady } from '../../src/etcd/raft/raw-node.ts'
@@ -14,7 +14,7 @@ const QUIET = { drawElectionTimeout: (ticks: number) => ticks + 1, observe: unde
 const RUNS = { numRuns: 300 }
 
 function copyOf({ raft, storage }: Member): Raft {
-  return clone(raft, storage.clone(), QUIET)
+  return cloneRaft(raft, storage.clone(), QUIET)
 }
 
 function running(cluster: Cluster): Member[] {
@@ -25,7 +25,7 @@ function running(cluster: Cluster): Member[] {
 }
 
 /** What the owner of a node has given it. */
-const GIVEN = ['config', 'surroundings', 'storage']
+const GIVEN = ['config', 'context', 'storage']
 
 /** All else that a node holds, as a text: in lines, so that a failure shows the one that differs. */
 function stateOf(raft: Raft): string {

@@ -1,10 +1,10 @@
 import { assert } from '../../base/assert.ts'
 import type { ConfOperation, ConfState } from './conf-change.ts'
 import { cloneProgress, createProgress, type WindowLimits } from './progress.ts'
-import { type Members, membersOf } from './tracker.ts'
+import { createMembers, type Members } from './tracker.ts'
 
 /** Why a change of the configuration cannot follow the present one. */
-export type ChangeRefusal =
+export type ConfChangeError =
   | 'already-joint'
   | 'zero-voter-joint'
   | 'not-joint'
@@ -31,7 +31,7 @@ export function simpleChange(
   members: Members,
   operations: readonly ConfOperation[],
   settings: ChangeSettings,
-): Members | ChangeRefusal {
+): Members | ConfChangeError {
   const before = members.configuration.voters
   if (isJoint(members.configuration)) return 'simple-in-joint'
   const changed = change(members, operations, settings)
@@ -50,7 +50,7 @@ export function enterJoint(
   { configuration, all }: Members,
   operations: readonly ConfOperation[],
   settings: ChangeSettings & { readonly autoLeave: boolean },
-): Members | ChangeRefusal {
+): Members | ConfChangeError {
   const { voters } = configuration
   if (isJoint(configuration)) return 'already-joint'
   if (voters.length === 0) return 'zero-voter-joint'
@@ -67,7 +67,7 @@ export function enterJoint(
 export function leaveJoint(
   { configuration, all }: Members,
   settings: ChangeSettings,
-): Members | ChangeRefusal {
+): Members | ConfChangeError {
   if (!isJoint(configuration)) return 'not-joint'
   const left = { ...configuration, votersOutgoing: [], autoLeave: false }
   return change({ configuration: left, all }, [], settings)
@@ -126,7 +126,7 @@ function change(
     // Marked on a copy: the change may still be refused.
     return peer.isLearner === isLearner ? peer : Object.assign(cloneProgress(peer), { isLearner })
   })
-  return membersOf(changed, peers)
+  return createMembers(changed, peers)
 }
 
 const ascending = (ids: Iterable<number>): number[] => [...ids].sort((a, b) => a - b)

@@ -1,5 +1,5 @@
 import type { RaftRules } from './rules.ts'
-import type { Observer } from './trace-events.ts'
+import type { RaftListener } from './trace-events.ts'
 
 /** Options of one node; never change. Defaults are etcd's. Source: etcd-io/raft, raft.go, Config. */
 export interface RaftConfig {
@@ -34,12 +34,12 @@ export interface RaftConfig {
 }
 
 /** What a node is handed besides storage. Not part of its state: a copy is given its own. */
-export interface Surroundings {
+export interface RaftContext {
   /**
    * Randomised election timeout in ticks, asked for at every reset (becoming follower, candidate or
    * leader): `electionTicks` to `2 * electionTicks - 1`, both included.
    */
   drawElectionTimeout(electionTicks: number): number
   /** Told what happens; must not touch the node. Undefined: nobody listens. */
-  readonly observe: Observer | undefined
+  readonly observe: RaftListener | undefined
 }

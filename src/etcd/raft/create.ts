@@ -1,6 +1,6 @@
 import { assert } from '../../base/assert.ts'
 import { restoreMembership } from './changer.ts'
-import type { RaftConfig, Surroundings } from './config.ts'
+import type { RaftConfig, RaftContext } from './config.ts'
 import { appliedTo, cloneLog, createLog, lastIndex, type RaftLog, reachOf } from './log/log.ts'
 import type { Storage } from './log/storage.ts'
 import { adoptMembership } from './membership.ts'
@@ -10,16 +10,16 @@ import { hardStateOf, type Raft, tell } from './raft.ts'
 import { cloneReads, createReads } from './read-only.ts'
 import type { HardState } from './ready.ts'
 import { becomeFollower } from './role.ts'
-import { membersOf, NO_MEMBERS } from './tracker.ts'
+import { createMembers, NO_MEMBERS } from './tracker.ts'
 
 /**
  * A node as it starts or restarts: a follower of its stored term, with no leader.
  *
  * @throws {BrokenPromise} for options that contradict each other, and for a storage that does.
  */
-export function createRaft(config: RaftConfig, storage: Storage, surroundings: Surroundings): Raft {
+export function createRaft(config: RaftConfig, storage: Storage, context: RaftContext): Raft {
   checkConfig(config)
-  const raft = blankRaft(surroundings, createLog(storage, config))
+  const raft = blankRaft(context, createLog(storage, config))
   const { log } = raft
   const { confState, hardState } = storage
   adoptMembership(raft, restoreMembership(confState, { ...config, lastIndex: lastIndex(log) }))
@@ -41,13 +41,13 @@ export function createRaft(config: RaftConfig, storage: Storage, surroundings: S
  *
  * @param storage A copy of the node's storage.
  */
-export function clone(raft: Raft, storage: Storage, surroundings: Surroundings): Raft {
+export function cloneRaft(raft: Raft, storage: Storage, context: RaftContext): Raft {
   const { configuration, all } = raft.members
   const log = cloneLog(raft.log, storage)
-  return Object.assign(blankRaft(surroundings, log), raft, {
-    surroundings,
+  return Object.assign(blankRaft(context, log), raft, {
+    context,
     log,
-    members: membersOf(configuration, all.map(cloneProgress)),
+    members: createMembers(configuration, all.map(cloneProgress)),
     votes: new Map(raft.votes),
     reads: cloneReads(raft.reads),
     readStates: [...raft.readStates],
@@ -58,10 +58,10 @@ export function clone(raft: Raft, storage: Storage, surroundings: Surroundings):
 }
 
 /** The one place that gives nodes their shape. */
-function blankRaft(surroundings: Surroundings, log: RaftLog): Raft {
+function blankRaft(context: RaftContext, log: RaftLog): Raft {
   return {
     config: log.config,
-    surroundings,
+    context,
     id: log.config.id,
     term: 0,
     vote: 0,

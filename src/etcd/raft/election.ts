@@ -10,14 +10,14 @@ import { type Raft, tell } from './raft.ts'
 import { broadcastAppends } from './replicate.ts'
 import { becomeCandidate, becomeFollower, becomePreCandidate, resetTo } from './role.ts'
 import { send } from './send.ts'
-import { memberOf } from './tracker.ts'
+import { findMember } from './tracker.ts'
 
 /** Marks the vote requests of a candidate that the leader itself asked to campaign. */
 const TRANSFER_CONTEXT = 'CampaignTransfer'
 
 /** Whether the node may campaign at all, as for its place in the cluster. */
 export function isPromotable(raft: Raft): boolean {
-  const own = memberOf(raft.members, raft.id)
+  const own = findMember(raft.members, raft.id)
   if (own === undefined || own.isLearner) return false
   return raft.config.rules.campaignChecks === 'lax' || raft.log.unstable.snapshot === undefined
 }
@@ -170,7 +170,7 @@ function becomeLeader(raft: Raft): void {
   resetTo(raft, raft.term)
   raft.role = 'leader'
   raft.leader = raft.id
-  const own = memberOf(raft.members, raft.id)
+  const own = findMember(raft.members, raft.id)
   if (own !== undefined) {
     becomeReplicate(own)
     own.isRecentlyActive = true
@@ -189,7 +189,7 @@ function countVote(raft: Raft, from: number, isRejected: boolean): VoteResult {
   const response = responseOf(raft)
   tell(raft, { kind: 'vote-received', response, from, isRejected })
   if (!votes.has(from)) votes.set(from, !isRejected)
-  if (raft.surroundings.observe !== undefined) {
+  if (raft.context.observe !== undefined) {
     const cast = members.voters.flatMap(({ id }) => votes.get(id) ?? [])
     const granted = cast.filter((vote) => vote).length
     tell(raft, { kind: 'votes-counted', response, granted, rejected: cast.length - granted })
@@ -210,7 +210,8 @@ function voteOn(raft: Raft, voteOf: (id: number) => boolean | undefined): VoteRe
  */
 export function checkQuorum(raft: Raft): void {
   const { members } = raft
-  const isActive = voteOn(raft, (id) => memberOf(members, id)?.isRecentlyActive ?? false) === 'won'
+  const isActive =
+    voteOn(raft, (id) => findMember(members, id)?.isRecentlyActive ?? false) === 'won'
   if (!raft.config.rules.keepsLeading(isActive)) {
     tell(raft, { kind: 'quorum-inactive' })
     becomeFollower(raft, raft.term, 0)

@@ -9,7 +9,7 @@ import { proposeAsLeader } from './propose.ts'
 import { type Raft, tell } from './raft.ts'
 import { broadcastAppends, maybeSendAppend } from './replicate.ts'
 import { becomeFollower } from './role.ts'
-import { type Members, memberOf } from './tracker.ts'
+import { findMember, type Members } from './tracker.ts'
 
 /**
  * Applies a change of the configuration: it takes effect now.
@@ -46,7 +46,7 @@ export function adoptMembership(raft: Raft, members: Members): void {
   raft.members = members
   tell(raft, { kind: 'switched-configuration', configuration })
   if (raft.role !== 'leader') return
-  if (memberOf(members, raft.id)?.isLearner !== false) {
+  if (findMember(members, raft.id)?.isLearner !== false) {
     if (raft.config.stepDownOnRemoval) becomeFollower(raft, raft.term, 0)
     return
   }

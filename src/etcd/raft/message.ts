@@ -113,7 +113,9 @@ export function draftMessage(
 }
 
 /** A message with the given fields; all others hold "nothing". For tests and rare messages. */
-export function message(fields: Partial<Message> & Pick<Message, 'kind' | 'from' | 'to'>): Message {
+export function createMessage(
+  fields: Partial<Message> & Pick<Message, 'kind' | 'from' | 'to'>,
+): Message {
   return Object.assign(draftMessage(fields.kind, fields.from, fields.to, 0), fields)
 }
 

@@ -7,17 +7,17 @@ import { changeMembership } from './membership.ts'
 import {
   APPEND_THREAD,
   APPLY_THREAD,
+  createMessage,
   draftMessage,
   type Message,
-  message,
   purposeOf,
 } from './message.ts'
 import type { Raft } from './raft.ts'
-import type { Refusal } from './ready.ts'
+import type { StepError } from './ready.ts'
 import { broadcastHeartbeats } from './replicate.ts'
 import { becomeFollower } from './role.ts'
 import { stepRaft } from './step.ts'
-import { memberOf } from './tracker.ts'
+import { findMember } from './tracker.ts'
 
 // What an owner hands in. What it takes out stands in raw-node.ts, copies in create.ts.
 
@@ -74,12 +74,12 @@ export function ticksUntilDue(raft: Raft): number {
  *
  * Source: etcd-io/raft, rawnode.go, Step.
  */
-export function step(raft: Raft, received: Message): Refusal | undefined {
+export function step(raft: Raft, received: Message): StepError | undefined {
   const { kind, from } = received
   if (from !== APPEND_THREAD && from !== APPLY_THREAD) {
     const purpose = purposeOf(kind)
     if (purpose === 'local') return 'local-message'
-    if (purpose === 'response' && memberOf(raft.members, from) === undefined) {
+    if (purpose === 'response' && findMember(raft.members, from) === undefined) {
       const isTaken = kind === 'read-index-resp' && raft.config.rules.takesReadsFromStrangers
       if (!isTaken) return 'peer-not-found'
     }
@@ -89,11 +89,11 @@ export function step(raft: Raft, received: Message): Refusal | undefined {
 
 /** Begins a campaign as if the election timeout were over. */
 export function campaign(raft: Raft): void {
-  stepRaft(raft, message({ kind: 'hup', from: raft.id, to: 0 }))
+  stepRaft(raft, createMessage({ kind: 'hup', from: raft.id, to: 0 }))
 }
 
 /** Proposes an entry with a payload of the application's, one char per byte. */
-export function propose(raft: Raft, data: string): Refusal | undefined {
+export function propose(raft: Raft, data: string): StepError | undefined {
   return proposeEntry(raft, { ...EMPTY_ENTRY, data })
 }
 
@@ -102,11 +102,11 @@ export function proposeConfChange(
   raft: Raft,
   kind: 'conf-change' | 'conf-change-v2',
   change: ConfChange,
-): Refusal | undefined {
+): StepError | undefined {
   return proposeEntry(raft, { ...EMPTY_ENTRY, kind, change })
 }
 
-function proposeEntry(raft: Raft, entry: Entry): Refusal | undefined {
+function proposeEntry(raft: Raft, entry: Entry): StepError | undefined {
   const proposal = draftMessage('prop', raft.id, 0, 0)
   proposal.entries = [entry]
   return stepRaft(raft, proposal)
@@ -120,28 +120,28 @@ export function applyConfChange(raft: Raft, change: ConfChange): ConfState {
 /** Asks for a read index; the answer comes as a `ReadState`, or never when leadership changes. */
 export function readIndex(raft: Raft, token: string): void {
   const entries = [{ ...EMPTY_ENTRY, data: token }]
-  stepRaft(raft, message({ kind: 'read-index', from: 0, to: 0, entries }))
+  stepRaft(raft, createMessage({ kind: 'read-index', from: 0, to: 0, entries }))
 }
 
 /** Asks to hand leadership to a node; on a follower the request is forwarded to the leader. */
 export function transferLeader(raft: Raft, target: number): void {
-  stepRaft(raft, message({ kind: 'transfer-leader', from: target, to: 0 }))
+  stepRaft(raft, createMessage({ kind: 'transfer-leader', from: target, to: 0 }))
 }
 
 /** Makes a follower forget who leads: it may grant its vote at once. */
 export function forgetLeader(raft: Raft): void {
-  stepRaft(raft, message({ kind: 'forget-leader', from: 0, to: 0 }))
+  stepRaft(raft, createMessage({ kind: 'forget-leader', from: 0, to: 0 }))
 }
 
 /** Tells that a message to a peer could not be delivered. */
 export function reportUnreachable(raft: Raft, peer: number): void {
-  stepRaft(raft, message({ kind: 'unreachable', from: peer, to: 0 }))
+  stepRaft(raft, createMessage({ kind: 'unreachable', from: peer, to: 0 }))
 }
 
 /** Tells what became of a snapshot sent to a peer. */
 export function reportSnapshot(raft: Raft, peer: number, result: 'finished' | 'failed'): void {
   const isRejected = result === 'failed'
-  stepRaft(raft, message({ kind: 'snap-status', from: peer, to: 0, isRejected }))
+  stepRaft(raft, createMessage({ kind: 'snap-status', from: peer, to: 0, isRejected }))
 }
 
 /** A peer of a cluster that begins without a snapshot. */

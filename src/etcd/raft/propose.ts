@@ -7,21 +7,21 @@ import { payloadSizeOf } from './log/entry-size.ts'
 import { append, lastIndex } from './log/log.ts'
 import { maybeUpdate } from './progress.ts'
 import { type Raft, tell } from './raft.ts'
-import type { Refusal } from './ready.ts'
+import type { StepError } from './ready.ts'
 import { broadcastAppends } from './replicate.ts'
 import { acknowledge } from './send.ts'
-import { memberOf } from './tracker.ts'
+import { findMember } from './tracker.ts'
 
 /**
  * A leader takes in proposed entries and sends them on.
  *
  * Source: etcd-io/raft, raft.go, stepLeader, MsgProp.
  */
-export function proposeAsLeader(raft: Raft, proposed: readonly Entry[]): Refusal | undefined {
+export function proposeAsLeader(raft: Raft, proposed: readonly Entry[]): StepError | undefined {
   assert(proposed.length > 0, 'a proposal has entries')
   const target = raft.transferTarget
   // A leader that was removed proposes nothing any more.
-  if (memberOf(raft.members, raft.id) === undefined) return 'proposal-dropped'
+  if (findMember(raft.members, raft.id) === undefined) return 'proposal-dropped'
   if (target !== 0) {
     tell(raft, { kind: 'proposal-dropped-in-transfer', target })
     return 'proposal-dropped'
@@ -55,7 +55,7 @@ export function appendOwn(raft: Raft, proposed: readonly Entry[]): boolean {
     acknowledge(raft, raft.id, last)
     return true
   }
-  const own = memberOf(raft.members, raft.id)
+  const own = findMember(raft.members, raft.id)
   if (own !== undefined) maybeUpdate(own, last)
   maybeCommit(raft)
   return true

@@ -35,18 +35,18 @@
  * Source: etcd-io/raft at cdfbeed3, raft.go. Etcd v3.4.23, raft/.
  */
 
-import type { RaftConfig, Surroundings } from './config.ts'
+import type { RaftConfig, RaftContext } from './config.ts'
 import type { RaftLog } from './log/log.ts'
 import type { Message } from './message.ts'
 import type { Reads } from './read-only.ts'
 import type { HardState, ReadState, Role, SoftState } from './ready.ts'
-import type { Happening } from './trace-events.ts'
+import type { RaftEventData } from './trace-events.ts'
 import type { Members } from './tracker.ts'
 
 /** State of one node. Its owner may read it; only the functions of this folder change it. */
 export interface Raft {
   readonly config: RaftConfig
-  readonly surroundings: Surroundings
+  readonly context: RaftContext
   readonly id: number
   term: number
   /** 0: no vote in this term. */
@@ -88,6 +88,6 @@ export function hardStateOf(raft: Raft): HardState {
 }
 
 /** Tells the observer, if there is one, what happens at a node. */
-export function tell({ id, term, surroundings }: Raft, happening: Happening): void {
-  surroundings.observe?.({ node: id, term, ...happening })
+export function tell({ id, term, context }: Raft, happening: RaftEventData): void {
+  context.observe?.({ node: id, term, ...happening })
 }

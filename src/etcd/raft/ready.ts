@@ -46,4 +46,4 @@ export interface Ready {
 }
 
 /** Why a call was refused; nothing changed then. */
-export type Refusal = 'proposal-dropped' | 'local-message' | 'peer-not-found'
+export type StepError = 'proposal-dropped' | 'local-message' | 'peer-not-found'

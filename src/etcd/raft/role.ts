@@ -11,7 +11,7 @@ export function resetTo(raft: Raft, term: number): void {
   raft.leader = 0
   raft.electionElapsed = 0
   raft.heartbeatElapsed = 0
-  raft.electionTimeout = raft.surroundings.drawElectionTimeout(raft.config.electionTicks)
+  raft.electionTimeout = raft.context.drawElectionTimeout(raft.config.electionTicks)
   raft.transferTarget = 0
   raft.votes.clear()
   const last = lastIndex(raft.log)

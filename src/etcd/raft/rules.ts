@@ -1,9 +1,9 @@
-import type { LogEnd } from './log/entry.ts'
+import type { EntryId } from './log/entry.ts'
 import type { MessageKind } from './message.ts'
 import { canBumpCommit, type FullWindow, type Progress } from './progress.ts'
 
 /** What a voter weighs; terms have been settled before. */
-export interface Ballot {
+export interface VoteRequest {
   readonly from: number
   /** 0: no vote in this term yet. */
   readonly ownVote: number
@@ -12,8 +12,8 @@ export interface Ballot {
   /** A pre-vote for a term that has not begun. */
   readonly isFuturePreVote: boolean
   /** Of the candidate. */
-  readonly last: LogEnd
-  readonly ownLast: LogEnd
+  readonly last: EntryId
+  readonly ownLast: EntryId
 }
 
 /** What decides whether a leader is still to be trusted by one of its followers. */
@@ -49,7 +49,7 @@ export interface RaftRules extends Bookkeeping {
   /** How many of `voters` are a majority. */
   majority(voters: number): number
   /** Does the voter grant its vote? */
-  grantsVote(ballot: Ballot): boolean
+  grantsVote(ballot: VoteRequest): boolean
   /** Is the candidate not even heard, because the leader is alive? */
   isLeased(lease: Lease): boolean
   /** May a node campaign while these committed entries wait to be applied? */
@@ -81,7 +81,7 @@ interface Bookkeeping {
   /** Do a candidate's own vote and a leader's own entries count before they are durable? */
   readonly countsOwnAtOnce: boolean
   /** What a follower answers to an append that does not fit. `byTerm` is where the logs may match. */
-  rejectionHint(byTerm: LogEnd, lastIndex: number): LogEnd
+  rejectionHint(byTerm: EntryId, lastIndex: number): EntryId
   /** Lowest index that a leader sends to a peer that rejects, whatever the peer has acknowledged. */
   lowestNext(match: number): number
   /** Is the term outside the log 0, and not unknown? Then only what must be sent becomes a snapshot. */

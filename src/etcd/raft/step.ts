@@ -11,11 +11,11 @@ import { draftMessage, type Message, type MessageKind } from './message.ts'
 import { proposeAsLeader } from './propose.ts'
 import { type Raft, tell } from './raft.ts'
 import { takeRead } from './read-index.ts'
-import type { Refusal } from './ready.ts'
+import type { StepError } from './ready.ts'
 import { broadcastHeartbeats } from './replicate.ts'
 import { becomeFollower } from './role.ts'
 import { acknowledge, post } from './send.ts'
-import { memberOf } from './tracker.ts'
+import { findMember } from './tracker.ts'
 import { beginTransfer } from './transfer.ts'
 
 type Handler = (raft: Raft, message: Message) => void
@@ -63,7 +63,7 @@ const LEADER: Handlers = {
  *
  * Source: etcd-io/raft, raft.go, Step.
  */
-export function stepRaft(raft: Raft, message: Message): Refusal | undefined {
+export function stepRaft(raft: Raft, message: Message): StepError | undefined {
   const { kind, term } = message
   if (term > raft.term) {
     if (!takeHigherTerm(raft, message)) return undefined
@@ -80,7 +80,7 @@ export function stepRaft(raft: Raft, message: Message): Refusal | undefined {
 /** What is frequent is told apart without a look into a table, which would take a tenth of all time. */
 function stepLeader(raft: Raft, message: Message): void {
   const { kind, from } = message
-  const peer = memberOf(raft.members, from)
+  const peer = findMember(raft.members, from)
   const handle = kind === 'app-resp' || kind === 'heartbeat-resp' ? undefined : LEADER[kind]
   if (handle !== undefined) handle(raft, message)
   else if (peer === undefined) tell(raft, { kind: 'no-progress', peer: from })
@@ -139,7 +139,7 @@ function takeLowerTerm(raft: Raft, message: Message): void {
   } else tell(raft, { kind: 'lower-term-ignored', message })
 }
 
-function takeProposal(raft: Raft, message: Message): Refusal | undefined {
+function takeProposal(raft: Raft, message: Message): StepError | undefined {
   const { role, leader } = raft
   if (role === 'leader') return proposeAsLeader(raft, message.entries)
   const isKept = raft.config.disableProposalForwarding

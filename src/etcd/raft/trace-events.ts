@@ -1,5 +1,5 @@
 import type { ConfChange, ConfState } from './conf-change.ts'
-import type { LogEnd } from './log/entry.ts'
+import type { EntryId } from './log/entry.ts'
 import type { Message, Snapshot } from './message.ts'
 import type { Progress } from './progress.ts'
 import type { Role } from './ready.ts'
@@ -11,7 +11,7 @@ type Index = { index: number }
 type Membership = { configuration: ConfState }
 type Peer = { peer: number; progress: Progress }
 /** A request for a vote, and what it was weighed against; ticks are what is left of a lease. */
-type Vote = { message: Message; last: LogEnd; vote: number; remainingTicks: number }
+type Vote = { message: Message; last: EntryId; vote: number; remainingTicks: number }
 type Votes = { response: 'vote-resp' | 'pre-vote-resp' }
 type Log = {
   committed: number
@@ -39,7 +39,7 @@ interface Facts {
   unpromotable: Nothing
   'campaign-blocked': Nothing
   'starting-election': Nothing
-  'vote-requested': { request: 'vote' | 'pre-vote'; last: LogEnd; to: number }
+  'vote-requested': { request: 'vote' | 'pre-vote'; last: EntryId; to: number }
   'vote-ignored-in-lease': Vote
   'vote-granted': Vote
   'vote-rejected': Vote
@@ -71,7 +71,7 @@ interface Facts {
   'read-dropped-leaderless': Nothing
   'read-answer-malformed': { from: number; count: number }
   'no-progress': { peer: number }
-  'append-rejection-received': { from: number; index: number; hint: LogEnd }
+  'append-rejection-received': { from: number; index: number; hint: EntryId }
   'progress-decreased': Peer
   /** The own term at the index of the append; 0 if there is none. */
   'append-rejected': { message: Message; ownTerm: number }
@@ -97,11 +97,11 @@ interface Facts {
   'stale-append-ack': { message: Message }
   'stable-missing': Index
   'stable-matches-snapshot': Index
-  'stable-mismatch': { acknowledged: LogEnd; unstable: LogEnd }
+  'stable-mismatch': { acknowledged: EntryId; unstable: EntryId }
 }
 
 /** One kind of observation with what is told beside it. */
-export type Happening = {
+export type RaftEventData = {
   [Kind in keyof Facts]: { readonly kind: Kind } & Readonly<Facts[Kind]>
 }[keyof Facts]
 
@@ -111,7 +111,7 @@ export type Happening = {
  * Objects of the node's state (`progress`, `log`) are shown as they are at that moment and change later:
  * an observer that keeps them copies them.
  */
-export type Observation = { readonly node: number; readonly term: number } & Happening
+export type RaftEvent = { readonly node: number; readonly term: number } & RaftEventData
 
 /** Told what happens at a node while it works; must not touch the node. */
-export type Observer = (observation: Observation) => void
+export type RaftListener = (observation: RaftEvent) => void

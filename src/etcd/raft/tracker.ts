@@ -12,7 +12,7 @@ export interface Members {
 }
 
 /** @param all In the order of ids. */
-export function membersOf(configuration: ConfState, all: readonly Progress[]): Members {
+export function createMembers(configuration: ConfState, all: readonly Progress[]): Members {
   const { voters, votersOutgoing } = configuration
   return {
     configuration,
@@ -28,7 +28,7 @@ function among(all: readonly Progress[], ids: readonly number[]): readonly Progr
 }
 
 /** The cluster of a node that has not been told of any. */
-export const NO_MEMBERS = membersOf(
+export const NO_MEMBERS = createMembers(
   { voters: [], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false },
   [],
 )
@@ -37,7 +37,7 @@ export const NO_MEMBERS = membersOf(
  * What is known of a node; undefined when it is no member. A search, for etcd's ids have 53 bits:
  * as keys of a map they cost three times as much.
  */
-export function memberOf({ all }: Members, id: number): Progress | undefined {
+export function findMember({ all }: Members, id: number): Progress | undefined {
   for (let at = 0; at < all.length; at += 1) if (all[at]?.id === id) return all[at]
   return undefined
 }

@@ -1,6 +1,6 @@
 import type { System } from '../../sim/host/system.ts'
 import { cloneSized } from '../discovery/v2-client.ts'
-import { clone, createRaft } from '../raft/create.ts'
+import { cloneRaft, createRaft } from '../raft/create.ts'
 import type { MemoryStorage } from '../raft/log/memory-storage.ts'
 import { recoverStore } from '../v2store/snapshot.ts'
 import { cloneStore, createStore } from '../v2store/store.ts'
@@ -127,7 +127,7 @@ function cloneServer(server: Server): Server {
   const { leadership, sweep, serving } = server
   return {
     ...server,
-    raft: clone(server.raft, driver.storage, driver.surroundings),
+    raft: cloneRaft(server.raft, driver.storage, driver.surroundings),
     store: cloneStore(server.store),
     backend: cloneBackend(server.backend),
     membership,

@@ -1,4 +1,4 @@
-import type { Ballot } from '../../etcd/raft/rules.ts'
+import type { VoteRequest } from '../../etcd/raft/rules.ts'
 import type { BugSwitch } from '../runtime/bug-hooks.ts'
 
 /** Source: Raft paper, section 5.4.1. */
@@ -14,5 +14,5 @@ export const SHORT_LOG_ELECTED: BugSwitch = {
     'and drops them everywhere.',
 }
 
-const grantsToAnybody = ({ from, ownVote, leader, isFuturePreVote }: Ballot): boolean =>
+const grantsToAnybody = ({ from, ownVote, leader, isFuturePreVote }: VoteRequest): boolean =>
   ownVote === from || (ownVote === 0 && leader === 0) || isFuturePreVote

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { BrokenPromise } from '../../../src/base/assert.ts'
 import {
-  type ChangeRefusal,
+  type ConfChangeError,
   enterJoint,
   leaveJoint,
   restoreMembership,
@@ -24,7 +24,7 @@ const operation: fc.Arbitrary<ConfOperation> = fc.record({
   node: fc.integer({ min: 1, max: 6 }),
 })
 
-function taken(result: Members | ChangeRefusal): Members {
+function taken(result: Members | ConfChangeError): Members {
   if (typeof result === 'string') throw new Error(result)
   return result
 }
@@ -44,7 +44,7 @@ function joint(
   operations: readonly ConfOperation[],
   autoLeave = false,
   from = restoreMembership(confStateOf([1, 2, 3], [4]), SETTINGS),
-): Members | ChangeRefusal {
+): Members | ConfChangeError {
   return enterJoint(from, operations, { ...SETTINGS, autoLeave })
 }
 
@@ -130,7 +130,7 @@ describe('a change is refused', () => {
   const entered = taken(joint([add(5)]))
   const empty = restoreMembership(confStateOf([]), SETTINGS)
 
-  test.each<[string, Members | ChangeRefusal]>([
+  test.each<[string, Members | ConfChangeError]>([
     ['simple-in-joint', simpleChange(entered, [add(6)], SETTINGS)],
     ['already-joint', joint([add(6)], false, entered)],
     ['zero-voter-joint', joint([add(6)], false, empty)],

@@ -14,7 +14,7 @@ import {
 } from '../../../src/etcd/raft/node.ts'
 import { RaftPanic } from '../../../src/etcd/raft/panic.ts'
 import type { Raft } from '../../../src/etcd/raft/raft.ts'
-import type { Refusal } from '../../../src/etcd/raft/ready.ts'
+import type { StepError } from '../../../src/etcd/raft/ready.ts'
 import { Ledger } from './ledger.ts'
 import { confStateOf, foundedStorage, Member, PLAIN } from './member.ts'
 
@@ -154,7 +154,7 @@ export class Cluster {
     this.deliverAll()
   }
 
-  propose(id: number, data: string): Refusal | undefined {
+  propose(id: number, data: string): StepError | undefined {
     return this.input(id, (raft) => propose(raft, data))
   }
 
@@ -162,7 +162,7 @@ export class Cluster {
     id: number,
     change: ConfChange,
     kind: Exclude<EntryKind, 'normal'> = 'conf-change-v2',
-  ): Refusal | undefined {
+  ): StepError | undefined {
     return this.input(id, (raft) => proposeConfChange(raft, kind, change))
   }
 

@@ -16,7 +16,7 @@ import type { Raft } from '../../../src/etcd/raft/raft.ts'
 import { advance, hasReady, ready as takeReady } from '../../../src/etcd/raft/raw-node.ts'
 import type { HardState, ReadState, Ready, SoftState } from '../../../src/etcd/raft/ready.ts'
 import { raftRules } from '../../../src/etcd/raft/rules.ts'
-import type { Observation } from '../../../src/etcd/raft/trace-events.ts'
+import type { RaftEvent } from '../../../src/etcd/raft/trace-events.ts'
 
 /** Where the logs of founded clusters begin: a snapshot of this index and term 1 names the voters. */
 export const FOUNDING_INDEX = 2
@@ -79,7 +79,7 @@ export class Member {
   readonly id: number
   readonly config: RaftConfig
   storage: MemoryStorage
-  readonly observations: Observation[] = []
+  readonly observations: RaftEvent[] = []
   readonly applied: Entry[] = []
   readonly reads: ReadState[] = []
   /** Election timeouts to come; when used up, `electionTicks` and one tick more per id. */
@@ -194,9 +194,9 @@ export class Member {
   }
 
   /** Observations of one kind, in order; `isObserved` must have been set before. */
-  seen<Kind extends Observation['kind']>(kind: Kind): Extract<Observation, { kind: Kind }>[] {
+  seen<Kind extends RaftEvent['kind']>(kind: Kind): Extract<RaftEvent, { kind: Kind }>[] {
     return this.observations.filter(
-      (told): told is Extract<Observation, { kind: Kind }> => told.kind === kind,
+      (told): told is Extract<RaftEvent, { kind: Kind }> => told.kind === kind,
     )
   }
 

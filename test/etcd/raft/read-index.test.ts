@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { message } from '../../../src/etcd/raft/message.ts'
+import { createMessage } from '../../../src/etcd/raft/message.ts'
 import { campaign, readIndex, step } from '../../../src/etcd/raft/node.ts'
 import { raftRules34 } from '../../../src/etcd/raft/rules.ts'
 import { Cluster } from './cluster.ts'
@@ -145,7 +145,10 @@ describe('a safe read', () => {
     const context = ask(member, 'r1')[0]?.context
     hand(member, { kind: 'heartbeat-resp', from: 2, term: 2 })
     const cluster = member
-    step(cluster.raft, message({ kind: 'read-index', from: 3, to: 1, entries: [proposal('r2')] }))
+    step(
+      cluster.raft,
+      createMessage({ kind: 'read-index', from: 3, to: 1, entries: [proposal('r2')] }),
+    )
 
     const contexts = member.settle().map((told) => told.context)
 

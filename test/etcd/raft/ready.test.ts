@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { createRaft } from '../../../src/etcd/raft/create.ts'
-import { type MessageKind, message } from '../../../src/etcd/raft/message.ts'
+import { createMessage, type MessageKind } from '../../../src/etcd/raft/message.ts'
 import { bootstrap, campaign, propose, readIndex, step } from '../../../src/etcd/raft/node.ts'
 import { advance, hasReady, ready } from '../../../src/etcd/raft/raw-node.ts'
 import { confStateOf, foundedStorage, PLAIN } from './member.ts'
@@ -179,14 +179,18 @@ describe('step', () => {
   test.each(local)('refuses %s from another member', (kind) => {
     const member = lone()
 
-    expect(step(member.raft, message({ kind, from: 2, to: 1, term: 1 }))).toBe('local-message')
+    expect(step(member.raft, createMessage({ kind, from: 2, to: 1, term: 1 }))).toBe(
+      'local-message',
+    )
     expect(hasReady(member.raft)).toBe(false)
   })
 
   test.each(responses)('refuses %s from a stranger', (kind) => {
     const member = lone()
 
-    expect(step(member.raft, message({ kind, from: 9, to: 1, term: 5 }))).toBe('peer-not-found')
+    expect(step(member.raft, createMessage({ kind, from: 9, to: 1, term: 5 }))).toBe(
+      'peer-not-found',
+    )
     expect(hasReady(member.raft)).toBe(false)
   })
 

@@ -1,7 +1,7 @@
 import type { ConfState } from '../../../src/etcd/raft/conf-change.ts'
 import type { RaftConfig } from '../../../src/etcd/raft/config.ts'
 import type { Entry } from '../../../src/etcd/raft/log/entry.ts'
-import { type Message, message } from '../../../src/etcd/raft/message.ts'
+import { createMessage, type Message } from '../../../src/etcd/raft/message.ts'
 import { campaign, step } from '../../../src/etcd/raft/node.ts'
 import type { HardState } from '../../../src/etcd/raft/ready.ts'
 import { confStateOf, FOUNDING_INDEX, foundedStorage, Member, PLAIN } from './member.ts'
@@ -51,7 +51,7 @@ export function hand(
   member: Member,
   fields: Partial<Message> & Pick<Message, 'kind' | 'from'>,
 ): Message[] {
-  step(member.raft, message({ to: member.id, ...fields }))
+  step(member.raft, createMessage({ to: member.id, ...fields }))
   return member.settle()
 }
 
@@ -98,5 +98,5 @@ export function stepOnly(
   member: Member,
   fields: Partial<Message> & Pick<Message, 'kind' | 'from'>,
 ): void {
-  step(member.raft, message({ to: member.id, ...fields }))
+  step(member.raft, createMessage({ to: member.id, ...fields }))
 }

@@ -1,5 +1,5 @@
 import { ms, seconds } from '../../../src/base/time.ts'
-import { type MessageKind, message } from '../../../src/etcd/raft/message.ts'
+import { createMessage, type MessageKind } from '../../../src/etcd/raft/message.ts'
 import { raftIdOf } from '../../../src/etcd/server/ids.ts'
 import { serveRaftRequest } from '../../../src/etcd/server/transport/handlers.ts'
 import { introduce } from '../../../src/etcd/server/transport/request.ts'
@@ -115,7 +115,12 @@ function talk(state: Talker, system: System): void {
   state.said += 1
   system.setTimer('say', 0, ms(100))
   const messages = state.peers.map((id) =>
-    message({ kind, from: raftIdOf(transport.view.localId), to: raftIdOf(id), index: state.said }),
+    createMessage({
+      kind,
+      from: raftIdOf(transport.view.localId),
+      to: raftIdOf(id),
+      index: state.said,
+    }),
   )
   tell(sendMessages(transport, messages, system), system)
   const active = state.peers.filter((id) => activeSince(transport, raftIdOf(id)) !== null)

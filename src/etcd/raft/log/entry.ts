@@ -21,7 +21,7 @@ export interface Entry {
 }
 
 /** Where a log ends, or what somebody claims of one. */
-export interface LogEnd {
+export interface EntryId {
   readonly term: number
   readonly index: number
 }

@@ -2,8 +2,8 @@ import { assert } from '../../../base/assert.ts'
 import type { RaftConfig } from '../config.ts'
 import type { Snapshot } from '../message.ts'
 import { RaftPanic } from '../panic.ts'
-import type { Happening } from '../trace-events.ts'
-import { type Entry, type LogEnd, NO_ENTRIES } from './entry.ts'
+import type { RaftEventData } from '../trace-events.ts'
+import { type Entry, type EntryId, NO_ENTRIES } from './entry.ts'
 import { limitSize } from './entry-size.ts'
 import { COMPACTED, type Storage, UNAVAILABLE } from './storage.ts'
 import { cloneUnstable, createUnstable, truncateAndAppend, type Unstable } from './unstable.ts'
@@ -91,7 +91,7 @@ function lastTerm(log: RaftLog): number {
 }
 
 /** Term and index of the last entry. */
-export function endOf(log: RaftLog): LogEnd {
+export function endOf(log: RaftLog): EntryId {
   return { term: lastTerm(log), index: lastIndex(log) }
 }
 
@@ -127,7 +127,7 @@ export function slice(log: RaftLog, low: number, high: number, maxSize: number):
 }
 
 /** Adds entries behind the log or in the place of its uncommitted end. */
-export function append(log: RaftLog, entries: readonly Entry[]): Happening | undefined {
+export function append(log: RaftLog, entries: readonly Entry[]): RaftEventData | undefined {
   const [first] = entries
   if (first === undefined) return undefined
   assert(first.index > log.committed, 'what is committed is never replaced')
@@ -144,7 +144,7 @@ export function findConflict(log: RaftLog, entries: readonly Entry[]): number {
  * The largest index, at most `index`, whose term is at most `term`: where a log that ends in that term
  * may match. A term that is not known counts as a match of term 0.
  */
-export function findConflictByTerm(log: RaftLog, index: number, term: number): LogEnd {
+export function findConflictByTerm(log: RaftLog, index: number, term: number): EntryId {
   let at = index
   while (at > 0 && termAt(log, at) > term) at -= 1
   return { index: at, term: Math.max(0, termAt(log, at)) }

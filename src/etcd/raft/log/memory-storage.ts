@@ -9,7 +9,7 @@ import { limitSize } from './entry-size.ts'
 import { COMPACTED, type Storage, UNAVAILABLE } from './storage.ts'
 
 /** Why a storage refused; nothing changed then. */
-export type StorageRefusal = 'compacted' | 'snapshot-out-of-date'
+export type StorageError = 'compacted' | 'snapshot-out-of-date'
 
 const EMPTY_SNAPSHOT: Snapshot = {
   index: 0,
@@ -72,7 +72,7 @@ export class MemoryStorage implements Storage {
   }
 
   /** Takes a snapshot's place for everything before; refused when a newer one is here. */
-  applySnapshot(snapshot: Snapshot): StorageRefusal | undefined {
+  applySnapshot(snapshot: Snapshot): StorageError | undefined {
     if (this.latest.index > 0 && this.latest.index >= snapshot.index) return 'snapshot-out-of-date'
     this.latest = snapshot
     this.list = new EntryList(snapshot.index + 1)
@@ -85,7 +85,7 @@ export class MemoryStorage implements Storage {
     index: number,
     confState: ConfState | undefined,
     data: string,
-  ): Snapshot | StorageRefusal {
+  ): Snapshot | StorageError {
     if (index <= this.latest.index) return 'snapshot-out-of-date'
     assert(index <= this.lastIndex, 'a snapshot is of an index that is held')
     const term = this.term(index)
@@ -94,7 +94,7 @@ export class MemoryStorage implements Storage {
   }
 
   /** Drops everything up to an index, which is at most the last one. */
-  compact(index: number): StorageRefusal | undefined {
+  compact(index: number): StorageError | undefined {
     if (index < this.firstIndex) return 'compacted'
     assert(index <= this.lastIndex, 'no more is compacted than is held')
     this.compactedTerm = this.term(index)

@@ -1,6 +1,6 @@
 import type { Snapshot } from '../message.ts'
-import type { Happening } from '../trace-events.ts'
-import { type Entry, type LogEnd, NO_ENTRIES } from './entry.ts'
+import type { RaftEventData } from '../trace-events.ts'
+import { type Entry, type EntryId, NO_ENTRIES } from './entry.ts'
 import { EntryList } from './entry-list.ts'
 
 /**
@@ -62,7 +62,7 @@ export function acceptUnstable(unstable: Unstable, handsOutAgain = false): void 
 export function truncateAndAppend(
   unstable: Unstable,
   added: readonly Entry[],
-): Happening | undefined {
+): RaftEventData | undefined {
   const { first, next } = unstable.entries
   const index = added[0]?.index ?? next
   unstable.entries.put(added)
@@ -72,7 +72,7 @@ export function truncateAndAppend(
 }
 
 /** Notes that the log is stored up to an entry: exactly that one must be here. Tells if it is not. */
-export function stableTo(unstable: Unstable, acknowledged: LogEnd): Happening | undefined {
+export function stableTo(unstable: Unstable, acknowledged: EntryId): RaftEventData | undefined {
   const { entries, snapshot } = unstable
   const { term, index } = acknowledged
   const own = entries.at(index)?.term

@@ -1,7 +1,7 @@
 import { NEVER } from '../../../base/time.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
-import { memberOf } from '../../raft/tracker.ts'
+import { findMember } from '../../raft/tracker.ts'
 import { CHANGE_REFUSALS, idOf } from '../apply/membership.ts'
 import { decimalId, type HexId, idOfDecimal, raftIdOf } from '../ids.ts'
 import { say } from '../logger.ts'
@@ -85,8 +85,8 @@ interface PromotionRequest {
 export function reasonAgainst(server: ApiMember, id: HexId, system: System): string | undefined {
   const { raft } = server
   if (raft.role !== 'leader') return NOT_LEADER
-  const progress = memberOf(raft.members, raftIdOf(id))
-  const leading = memberOf(raft.members, raft.id)?.match ?? 0
+  const progress = findMember(raft.members, raftIdOf(id))
+  const leading = findMember(raft.members, raft.id)?.match ?? 0
   // Whoever is no member is refused when the entry is applied.
   if (progress !== undefined && progress.match < leading * READY_SHARE) return NOT_READY
   return refusePromotion(server, id, system)

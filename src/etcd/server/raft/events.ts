@@ -2,7 +2,7 @@ import { goDuration } from '../../../base/go/duration.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { Entry } from '../../raft/log/entry.ts'
 import type { Ready } from '../../raft/ready.ts'
-import type { Observation } from '../../raft/trace-events.ts'
+import type { RaftEvent } from '../../raft/trace-events.ts'
 import { tell, tellRoutine } from '../../shared/emit.ts'
 import { viewEntry } from '../apply/entry.ts'
 import { idOf } from '../apply/membership.ts'
@@ -33,9 +33,9 @@ function reportTold(server: RaftMember, system: System): void {
   }
 }
 
-const isFollowing = (seen: Observation): boolean => seen.kind === 'became-follower'
+const isFollowing = (seen: RaftEvent): boolean => seen.kind === 'became-follower'
 
-function tellObservation(server: RaftMember, seen: Observation, system: System): void {
+function tellObservation(server: RaftMember, seen: RaftEvent, system: System): void {
   const { name } = server.config
   const lineage = server.membership.clusterId
   switch (seen.kind) {

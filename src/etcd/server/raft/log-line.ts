@@ -1,8 +1,8 @@
 import type { ConfState } from '../../raft/conf-change.ts'
-import type { LogEnd } from '../../raft/log/entry.ts'
+import type { EntryId } from '../../raft/log/entry.ts'
 import type { MessageKind } from '../../raft/message.ts'
 import type { PanicReason } from '../../raft/panic.ts'
-import type { Observation } from '../../raft/trace-events.ts'
+import type { RaftEvent } from '../../raft/trace-events.ts'
 import { decimalId, type HexId } from '../ids.ts'
 import type { Level } from '../logger.ts'
 
@@ -30,14 +30,14 @@ const KINDS: Partial<Record<MessageKind, string>> = {
 }
 
 const kindName = (kind: MessageKind): string => KINDS[kind] ?? kind
-const endText = ({ term, index }: LogEnd): string => `logterm: ${term}, index: ${index}`
+const endText = ({ term, index }: EntryId): string => `logterm: ${term}, index: ${index}`
 
 /**
  * What etcd 3.4's raft prints about an observation; undefined where it prints nothing.
  *
  * Source: etcd v3.4.23, raft/raft.go, raft/log.go, raft/log_unstable.go.
  */
-export function raftLineOf(seen: Observation, nameOf: NameOf): RaftLine | undefined {
+export function raftLineOf(seen: RaftEvent, nameOf: NameOf): RaftLine | undefined {
   const own = nameOf(seen.node)
   const line = (text: string, level: Level = 'I'): RaftLine => ({ level, text })
   switch (seen.kind) {
@@ -100,7 +100,7 @@ export function panicText(reason: PanicReason): string {
   }
 }
 
-function voteLine(seen: Observation, own: HexId, nameOf: NameOf): RaftLine | undefined {
+function voteLine(seen: RaftEvent, own: HexId, nameOf: NameOf): RaftLine | undefined {
   const line = (text: string): RaftLine => ({ level: 'I', text })
   switch (seen.kind) {
     case 'vote-requested': {
@@ -150,7 +150,7 @@ function voteLine(seen: Observation, own: HexId, nameOf: NameOf): RaftLine | und
   }
 }
 
-function transferLine(seen: Observation, own: HexId, nameOf: NameOf): RaftLine | undefined {
+function transferLine(seen: RaftEvent, own: HexId, nameOf: NameOf): RaftLine | undefined {
   const line = (text: string): RaftLine => ({ level: 'I', text })
   switch (seen.kind) {
     case 'transfer-started':

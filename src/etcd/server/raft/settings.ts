@@ -1,6 +1,6 @@
 import type { System } from '../../../sim/host/system.ts'
-import type { RaftConfig, Surroundings } from '../../raft/config.ts'
-import type { Observation } from '../../raft/trace-events.ts'
+import type { RaftConfig, RaftContext } from '../../raft/config.ts'
+import type { RaftEvent } from '../../raft/trace-events.ts'
 import type { Etcd34Rules } from '../bug-hooks.ts'
 import type { Config } from '../options/config.ts'
 
@@ -40,10 +40,10 @@ export function raftSettings(config: Config, rules: Etcd34Rules, raftId: number)
  * What Raft sees of its member: chance, and a listener. The system is there only while an input is
  * handled; what Raft tells is kept until its member reads it.
  */
-export class RaftSurroundings implements Surroundings {
+export class RaftSurroundings implements RaftContext {
   system: System | null = null
-  told: Observation[] = []
-  readonly observe = (observation: Observation): void => {
+  told: RaftEvent[] = []
+  readonly observe = (observation: RaftEvent): void => {
     this.told.push(observation)
   }
 

@@ -1,5 +1,5 @@
 import {
-  type ChangeRefusal,
+  type ConfChangeError,
   enterJoint,
   leaveJoint,
   simpleChange,
@@ -17,7 +17,7 @@ import { Refused } from '../rejected.ts'
 const WINDOW = { maxInflightMessages: 10, maxInflightBytes: 0 }
 
 /** Upstream's words. */
-const REFUSALS: Readonly<Record<ChangeRefusal, string>> = {
+const REFUSALS: Readonly<Record<ConfChangeError, string>> = {
   'already-joint': 'config is already joint',
   'zero-voter-joint': "can't make a zero-voter config joint",
   'not-joint': "can't leave a non-joint config",
@@ -62,7 +62,7 @@ function tryChange(
   members: Members,
   lastIndex: number,
   directive: Directive,
-): Members | ChangeRefusal {
+): Members | ConfChangeError {
   const operations = parseOperations(directive.input)
   const settings = { ...WINDOW, lastIndex }
   switch (directive.command) {

@@ -2,7 +2,7 @@ import type { RaftConfig } from '../../../../src/etcd/raft/config.ts'
 import type { MemoryStorage } from '../../../../src/etcd/raft/log/memory-storage.ts'
 import type { Message, Snapshot } from '../../../../src/etcd/raft/message.ts'
 import type { Raft } from '../../../../src/etcd/raft/raft.ts'
-import type { Refusal } from '../../../../src/etcd/raft/ready.ts'
+import type { StepError } from '../../../../src/etcd/raft/ready.ts'
 import { argumentAt, type Directive, parseCount } from '../datadriven/directive.ts'
 import { WrongUse } from '../datadriven/usage-error.ts'
 import type { DrawElectionTimeout } from '../election-timeouts.ts'
@@ -57,7 +57,7 @@ export function idsOf(directive: Directive): readonly number[] {
 
 type StorageRefusal = 'compacted' | 'unavailable' | 'snapshot-out-of-date'
 
-const REFUSALS: Readonly<Record<Refusal | StorageRefusal, string>> = {
+const REFUSALS: Readonly<Record<StepError | StorageRefusal, string>> = {
   'proposal-dropped': 'raft proposal dropped',
   'local-message': 'raft: cannot step raft local message',
   'peer-not-found': 'raft: cannot step as peer not found',
@@ -67,11 +67,11 @@ const REFUSALS: Readonly<Record<Refusal | StorageRefusal, string>> = {
 }
 
 /** Upstream's words for a refusal. */
-export function refusalText(refusal: Refusal | StorageRefusal): string {
+export function refusalText(refusal: StepError | StorageRefusal): string {
   return REFUSALS[refusal]
 }
 
 /** @throws {Refused} in upstream's words when there is a refusal. */
-export function accept(refusal: Refusal | StorageRefusal | undefined): void {
+export function accept(refusal: StepError | StorageRefusal | undefined): void {
   if (refusal !== undefined) throw new Refused(REFUSALS[refusal])
 }

@@ -1,5 +1,5 @@
 import type { ConfTransition } from '../../../../src/etcd/raft/conf-change.ts'
-import { message } from '../../../../src/etcd/raft/message.ts'
+import { createMessage } from '../../../../src/etcd/raft/message.ts'
 import {
   campaign,
   forgetLeader,
@@ -77,7 +77,7 @@ export function sendSnapshot(cluster: Cluster, directive: Directive): void {
     throw new WrongUse('write send-snapshot ID PEER')
   }
   const { raft, history } = nodeOf(cluster, from)
-  const sent = message({ kind: 'snap', from, to, term: raft.term, snapshot: history.at(-1) })
+  const sent = createMessage({ kind: 'snap', from, to, term: raft.term, snapshot: history.at(-1) })
   cluster.inflight = [...cluster.inflight, sent]
   cluster.output.write(describeMessage(sent))
 }

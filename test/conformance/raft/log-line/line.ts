@@ -1,5 +1,5 @@
-import type { LogEnd } from '../../../../src/etcd/raft/log/entry.ts'
-import type { Observation } from '../../../../src/etcd/raft/trace-events.ts'
+import type { EntryId } from '../../../../src/etcd/raft/log/entry.ts'
+import type { RaftEvent } from '../../../../src/etcd/raft/trace-events.ts'
 import { hex } from '../format/message.ts'
 
 export type LogLevel = 'DEBUG' | 'INFO' | 'WARN' | 'ERROR'
@@ -11,10 +11,10 @@ export interface LogLine {
 }
 
 /** An observation of one kind. */
-export type Told<K extends Observation['kind']> = Observation & { readonly kind: K }
+export type Told<K extends RaftEvent['kind']> = RaftEvent & { readonly kind: K }
 
 /** How each of some kinds of observations is worded. */
-export type Wordings<K extends Observation['kind']> = {
+export type Wordings<K extends RaftEvent['kind']> = {
   readonly [Kind in K]: (told: Told<Kind>) => LogLine
 }
 
@@ -35,7 +35,7 @@ export function error(text: string): LogLine {
 }
 
 /** `logterm: 1, index: 10`, or with the vote of the node that owns this log: `, vote: 2`. */
-export function logEnd(end: LogEnd, vote?: number): string {
+export function logEnd(end: EntryId, vote?: number): string {
   const suffix = vote === undefined ? '' : `, vote: ${hex(vote)}`
   return `[logterm: ${end.term}, index: ${end.index}${suffix}]`
 }

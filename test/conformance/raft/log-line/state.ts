@@ -1,4 +1,4 @@
-import type { Observation } from '../../../../src/etcd/raft/trace-events.ts'
+import type { RaftEvent } from '../../../../src/etcd/raft/trace-events.ts'
 import { describeConfiguration } from '../format/configuration.ts'
 import { hex } from '../format/message.ts'
 import { debug, error, info, type LogLine, type Wordings } from './line.ts'
@@ -41,7 +41,7 @@ function became({ node, term }: { node: number; term: number }, role: string): L
 }
 
 function leaving(
-  configuration: Extract<Observation, { kind: 'leaving-joint' }>['configuration'],
+  configuration: Extract<RaftEvent, { kind: 'leaving-joint' }>['configuration'],
 ): string {
   return `automatic transition out of joint configuration ${describeConfiguration(configuration)}`
 }

@@ -20,7 +20,7 @@ import {
 import { RaftPanic } from '../../../../src/etcd/raft/panic.ts'
 import type { Raft } from '../../../../src/etcd/raft/raft.ts'
 import { advance, hasReady, ready } from '../../../../src/etcd/raft/raw-node.ts'
-import type { Ready, Refusal } from '../../../../src/etcd/raft/ready.ts'
+import type { Ready, StepError } from '../../../../src/etcd/raft/ready.ts'
 import {
   changeOf,
   comparable,
@@ -133,7 +133,7 @@ export class RecordedNode {
     raft: Raft,
     line: Line,
     messages: ReadonlyMap<number, Message>,
-  ): Refusal | undefined {
+  ): StepError | undefined {
     switch (line.do) {
       case 'tick':
         for (let passed = 0; passed < (line.count ?? 1); passed += 1) tick(raft, 1)

@@ -1,6 +1,6 @@
 import type { ConfOperation, ConfState } from '../../../../src/etcd/raft/conf-change.ts'
 import { EMPTY_ENTRY, type Entry } from '../../../../src/etcd/raft/log/entry.ts'
-import { type Message, type MessageKind, message } from '../../../../src/etcd/raft/message.ts'
+import { createMessage, type Message, type MessageKind } from '../../../../src/etcd/raft/message.ts'
 import type { HardState, ReadState, Ready, SoftState } from '../../../../src/etcd/raft/ready.ts'
 
 // The format is described in test/fixtures/raft-3.4/README.md. What would be 0, false or empty is left out.
@@ -123,7 +123,7 @@ export function hardStateOf([term, vote, commit]: RecordedHardState): HardState 
 /** A recorded message as its receiver gets it. */
 export function messageOf(recorded: RecordedMessage, from: number): Message {
   const { id, rejected = false, hint = 0, entries = [], snapshot, ...same } = recorded
-  return message({
+  return createMessage({
     ...same,
     from,
     isRejected: rejected,

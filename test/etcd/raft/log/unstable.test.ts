@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { LogEnd } from '../../../../src/etcd/raft/log/entry.ts'
+import type { EntryId } from '../../../../src/etcd/raft/log/entry.ts'
 import {
   acceptUnstable,
   createUnstable,
@@ -10,7 +10,7 @@ import {
   truncateAndAppend,
   type Unstable,
 } from '../../../../src/etcd/raft/log/unstable.ts'
-import type { Happening } from '../../../../src/etcd/raft/trace-events.ts'
+import type { RaftEventData } from '../../../../src/etcd/raft/trace-events.ts'
 import { confStateOf } from '../member.ts'
 import { entriesOf } from '../single-node.ts'
 
@@ -78,7 +78,7 @@ describe('entries are stored', () => {
     expect(shape(unstable)).toEqual({ held: ['1/7'], offset: 7, offsetInProgress: 8 })
   })
 
-  test.each<[string, LogEnd, Happening]>([
+  test.each<[string, EntryId, RaftEventData]>([
     [
       'of another term',
       { term: 2, index: 6 },
