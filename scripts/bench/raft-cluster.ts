@@ -1,5 +1,6 @@
 import { assert, present } from '../../src/base/assert.ts'
 import { fold32, foldNumber, hashText } from '../../src/base/hash.ts'
+import { CORRECT_RAFT_HOOKS } from '../../src/etcd/raft/bug-hooks.ts'
 import type { ConfState } from '../../src/etcd/raft/conf-change.ts'
 import type { RaftConfig, RaftContext } from '../../src/etcd/raft/config.ts'
 import { createRaft } from '../../src/etcd/raft/create.ts'
@@ -10,7 +11,7 @@ import { propose, step, tick } from '../../src/etcd/raft/node.ts'
 import type { Raft } from '../../src/etcd/raft/raft.ts'
 import { advance, hasReady, ready } from '../../src/etcd/raft/raw-node.ts'
 import type { HardState } from '../../src/etcd/raft/ready.ts'
-import { raftRules } from '../../src/etcd/raft/rules.ts'
+import { RAFT_LATEST } from '../../src/etcd/raft/version.ts'
 import { type Bucket, Network } from './raft-network.ts'
 import { Mulberry32 } from './raft-prng.ts'
 
@@ -35,7 +36,8 @@ const CONFIG: RaftConfig = {
   disableConfChangeValidation: false,
   stepDownOnRemoval: false,
   asyncStorageWrites: false,
-  rules: raftRules,
+  version: RAFT_LATEST,
+  hooks: CORRECT_RAFT_HOOKS,
 }
 
 /** What a scenario adds: its client, and what it checks. Nodes are places from 0. */

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { type RaftRules, raftRules, raftRules34 } from '../../src/etcd/raft/rules.ts'
+import { RAFT_3_4, RAFT_LATEST, type RaftVersion } from '../../src/etcd/raft/version.ts'
 import { playSchedule, raft34 } from './raft/schedule/kind.ts'
 
 const FOLDER = new URL('../fixtures/raft-3.4/', import.meta.url)
@@ -13,34 +13,34 @@ test.each(schedules)('%s goes as in the library of etcd 3.4', (file) => {
 })
 
 /** Where each rule of etcd 3.4 shows. */
-const NEEDED: readonly (readonly [keyof RaftRules, string])[] = [
-  ['waitsForDisk', 'handed-again-1'],
-  ['countsOwnAtOnce', 'lone-9'],
+const NEEDED: readonly (readonly [keyof RaftVersion, string])[] = [
+  ['holdsResponsesUntilDurable', 'handed-again-1'],
+  ['countsSelfImmediately', 'lone-9'],
   ['rejectionHint', 'demoted-target-1'],
-  ['lowestNext', 'foreign-log-1'],
-  ['isTermKnownEverywhere', 'quiet-compaction-1'],
+  ['probesBelowMatch', 'foreign-log-1'],
+  ['missingTermIsZero', 'quiet-compaction-1'],
   ['fullWindow', 'window-3'],
-  ['revivesCaughtUp', 'foreign-log-1'],
-  ['tellsCommit', 'behind-snapshot-1'],
-  ['endsSnapshot', 'part-of-snapshot-1'],
-  ['reads', 'lone-9'],
-  ['forwardsAsOwn', 'transfers-12'],
-  ['takesReadsFromStrangers', 'storm-8'],
+  ['resumesCaughtUpProbe', 'foreign-log-1'],
+  ['resendsCommit', 'behind-snapshot-1'],
+  ['snapshotEndsAt', 'part-of-snapshot-1'],
+  ['readContext', 'lone-9'],
+  ['forwardingRewritesSender', 'transfers-12'],
+  ['acceptsReadIndexFromNonMembers', 'storm-8'],
   ['campaignChecks', 'slow-restore-1'],
   ['keepsTransferToDemoted', 'demoted-target-1'],
-  ['handsOutAgain', 'handed-again-1'],
+  ['repeatsUnstableEntries', 'handed-again-1'],
 ]
 
 test.each(NEEDED)('with today’s %s, %s goes another way', (rule, name) => {
-  const rules = { ...raftRules34, [rule]: raftRules[rule] }
+  const version = { ...RAFT_3_4, [rule]: RAFT_LATEST[rule] }
 
-  expect(playSchedule(read(`${name}.ndjson`), rules)).toMatch(/^line \d+ \(node \d, [a-z-]+\): /)
+  expect(playSchedule(read(`${name}.ndjson`), version)).toMatch(/^line \d+ \(node \d, [a-z-]+\): /)
 })
 
 test('no other rule differs', () => {
-  const names = Object.keys(raftRules) as (keyof RaftRules)[]
+  const names = Object.keys(RAFT_LATEST) as (keyof RaftVersion)[]
 
-  expect(names.filter((name) => raftRules[name] !== raftRules34[name])).toEqual(
+  expect(names.filter((name) => RAFT_LATEST[name] !== RAFT_3_4[name])).toEqual(
     names.filter((name) => NEEDED.some(([needed]) => needed === name)),
   )
 })

@@ -1,12 +1,7 @@
 import { expect, test } from 'vitest'
 import type { ConfState } from '../../src/etcd/raft/conf-change.ts'
-import { EMPTY_ENTRY } from '../../src/etcd/raft/log/entry.ts'
-import { createLog } from '../../src/etcd/raft/log/log.ts'
-import { MemoryStorage } from '../../src/etcd/raft/log/memory-storage.ts'
-import { createUnstable } from '../../src/etcd/raft/log/unstable.ts'
 import { createMessage } from '../../src/etcd/raft/message.ts'
 import type { RaftEvent } from '../../src/etcd/raft/trace-events.ts'
-import { PLAIN } from '../etcd/raft/member.ts'
 import { logLineOf } from './raft/log-line/log-line.ts'
 
 /** Node 11 is in this term. */
@@ -37,11 +32,12 @@ const SNAPSHOT = {
 const LATE = createMessage({ kind: 'app-resp', from: 1, to: 11, term: 3 })
 const APPEND = createMessage({ kind: 'app', from: 10, to: 11, logTerm: 2, index: 5 })
 
-const LOG = createLog(new MemoryStorage(), { ...PLAIN, id: 11 })
-Object.assign(LOG, { committed: 4, applied: 3, applying: 4 })
-LOG.unstable = createUnstable(5)
-LOG.unstable.entries.put([5, 6].map((index) => ({ ...EMPTY_ENTRY, term: 1, index })))
-LOG.unstable.offsetInProgress = 6
+const LOG = {
+  committed: 4,
+  applied: 3,
+  applying: 4,
+  unstable: { entries: { first: 5, length: 2 }, offsetInProgress: 6 },
+}
 
 /** What node 11 tells, and the line that upstream logs then. */
 const CASES: readonly (readonly [RaftEvent, string])[] = [

@@ -36,12 +36,7 @@ function stateOf(raft: Raft): string {
     return value instanceof Map ? [...value] : value
   }
   const { members } = raft
-  // Copies forget the appends that are not on the way any more.
-  const all = members.all.map(({ inflights, ...peer }) => [
-    peer,
-    inflights.records.slice(inflights.from),
-  ])
-  return JSON.stringify({ ...raft, members: [members.configuration, all] }, plain, 1)
+  return JSON.stringify({ ...raft, members: [members.configuration, members.all] }, plain, 1)
 }
 
 function statesOf(cluster: Cluster): string[] {

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { BrokenPromise } from '../../src/base/assert.ts'
-import { type RaftRules, raftRules } from '../../src/etcd/raft/rules.ts'
+import { CORRECT_RAFT_HOOKS, type RaftHooks } from '../../src/etcd/raft/bug-hooks.ts'
 import { heal } from '../etcd/raft/healing.ts'
 import type { Law } from '../etcd/raft/ledger.ts'
 import { beginSchedule, perform, type Schedule } from '../etcd/raft/schedule.ts'
@@ -11,11 +11,11 @@ import { quarrels, schedules, slowDisks } from './raft-schedules.ts'
 interface Sabotage {
   readonly story: string
   readonly law: Law
-  readonly broken: Partial<RaftRules>
+  readonly broken: Partial<RaftHooks>
   readonly where: fc.Arbitrary<Schedule>
 }
 
-const HALF_IS_ENOUGH: Partial<RaftRules> = {
+const HALF_IS_ENOUGH: Partial<RaftHooks> = {
   majority: (voters) => Math.max(1, Math.floor(voters / 2)),
 }
 
@@ -25,13 +25,17 @@ const SABOTAGES: readonly Sabotage[] = [
   {
     story: 'a voter forgets whom it voted for',
     law: 'election-safety',
-    broken: { grantsVote: (ballot) => raftRules.grantsVote({ ...ballot, ownVote: 0, leader: 0 }) },
+    broken: {
+      grantsVote: (ballot) => CORRECT_RAFT_HOOKS.grantsVote({ ...ballot, ownVote: 0, leader: 0 }),
+    },
     where: quarrels,
   },
   {
     story: 'a voter forgets whom it voted for',
     law: 'monotonic',
-    broken: { grantsVote: (ballot) => raftRules.grantsVote({ ...ballot, ownVote: 0, leader: 0 }) },
+    broken: {
+      grantsVote: (ballot) => CORRECT_RAFT_HOOKS.grantsVote({ ...ballot, ownVote: 0, leader: 0 }),
+    },
     where: quarrels,
   },
   { story: 'half is a majority', law: 'election-safety', broken: HALF_IS_ENOUGH, where: quarrels },
@@ -56,13 +60,17 @@ const SABOTAGES: readonly Sabotage[] = [
   {
     story: 'a voter does not look at the candidate’s log',
     law: 'leader-completeness',
-    broken: { grantsVote: (ballot) => raftRules.grantsVote({ ...ballot, ownLast: NOTHING }) },
+    broken: {
+      grantsVote: (ballot) => CORRECT_RAFT_HOOKS.grantsVote({ ...ballot, ownLast: NOTHING }),
+    },
     where: quarrels,
   },
   {
     story: 'a voter does not look at the candidate’s log',
     law: 'state-machine-safety',
-    broken: { grantsVote: (ballot) => raftRules.grantsVote({ ...ballot, ownLast: NOTHING }) },
+    broken: {
+      grantsVote: (ballot) => CORRECT_RAFT_HOOKS.grantsVote({ ...ballot, ownLast: NOTHING }),
+    },
     where: quarrels,
   },
   {
@@ -80,7 +88,9 @@ const SABOTAGES: readonly Sabotage[] = [
   {
     story: 'acknowledgements leave before the write',
     law: 'committed-is-durable',
-    broken: { waitsForDisk: (kind) => kind !== 'app-resp' && raftRules.waitsForDisk(kind) },
+    broken: {
+      waitsForDisk: (kind) => kind !== 'app-resp' && CORRECT_RAFT_HOOKS.waitsForDisk(kind),
+    },
     where: slowDisks,
   },
   {
@@ -98,7 +108,7 @@ const SABOTAGES: readonly Sabotage[] = [
 ]
 
 /** Laws that a schedule breaks, up to where a member notices that a promise is broken. */
-function brokenLaws(schedule: Schedule, rules: RaftRules, law: Law): ReadonlySet<Law> {
+function brokenLaws(schedule: Schedule, rules: RaftHooks, law: Law): ReadonlySet<Law> {
   const cluster = beginSchedule(schedule, rules)
   try {
     for (const [position, text] of schedule.commands.entries()) perform(cluster, text, position)
@@ -111,7 +121,7 @@ function brokenLaws(schedule: Schedule, rules: RaftRules, law: Law): ReadonlySet
 }
 
 test.each(SABOTAGES)('when $story, a short schedule breaks $law', ({ law, broken, where }) => {
-  const rules = { ...raftRules, ...broken }
+  const rules = { ...CORRECT_RAFT_HOOKS, ...broken }
 
   const found = fc.check(
     fc.property(where, (schedule) => !brokenLaws(schedule, rules, law).has(law)),
@@ -121,5 +131,5 @@ test.each(SABOTAGES)('when $story, a short schedule breaks $law', ({ law, broken
   const [schedule] = found.counterexample ?? []
   if (schedule === undefined) throw new Error('no schedule breaks the law')
   expect(schedule.commands.length).toBeLessThanOrEqual(25)
-  expect(brokenLaws(schedule, raftRules, law)).toEqual(new Set())
+  expect(brokenLaws(schedule, CORRECT_RAFT_HOOKS, law)).toEqual(new Set())
 })

@@ -1,33 +1,34 @@
-/** One operation on one node. Operations on node 0 are skipped. */
+/** etcd's ConfChangeSingle. An operation on node 0 is skipped. */
 export interface ConfOperation {
   readonly kind: 'add-node' | 'remove-node' | 'update-node' | 'add-learner-node'
   readonly node: number
 }
 
 /**
- * How a change with several operations is carried out: `auto` (simple if it can be, else joint and
- * left automatically), joint and left automatically, or joint until an empty change leaves it.
+ * Whether a change uses joint consensus. `auto` does so only for several operations. The leader
+ * leaves the joint configuration automatically, except with `joint-explicit`, where the application
+ * proposes an empty change to leave it.
  */
 export type ConfTransition = 'auto' | 'joint-implicit' | 'joint-explicit'
 
 /**
- * A change of the configuration; the first form has exactly one operation and transition `auto`.
- * Without operations and with transition `auto` it leaves a joint configuration.
+ * A configuration change. A V1 change has one operation and transition `auto`. A change with no
+ * operations and transition `auto` leaves a joint configuration.
  */
 export interface ConfChange {
   readonly transition: ConfTransition
   readonly operations: readonly ConfOperation[]
-  /** The application's own, one char per byte. */
+  /** Opaque application data, one character per byte. */
   readonly context: string
 }
 
-/** A configuration. Ids in ascending order. Immutable: a change makes a new one. */
+/** An immutable cluster configuration. Each list is sorted by ID. */
 export interface ConfState {
   readonly voters: readonly number[]
   readonly learners: readonly number[]
-  /** Voters of the configuration that is being left; empty unless joint. */
+  /** The voters of the old configuration; empty unless the configuration is joint. */
   readonly votersOutgoing: readonly number[]
-  /** Outgoing voters that become learners on leaving. */
+  /** Outgoing voters that become learners when the joint configuration is left. */
   readonly learnersNext: readonly number[]
   readonly autoLeave: boolean
 }

@@ -1,45 +1,45 @@
-import type { RaftRules } from './rules.ts'
+import type { RaftHooks } from './bug-hooks.ts'
 import type { RaftListener } from './trace-events.ts'
+import type { RaftVersion } from './version.ts'
 
-/** Options of one node; never change. Defaults are etcd's. Source: etcd-io/raft, raft.go, Config. */
+/** The immutable options of one node. Source: etcd-io/raft, raft.go, Config. */
 export interface RaftConfig {
-  /** 1..2^53-3, in the order that its owner gives to etcd's 64-bit ids. */
+  /** From 1 to 2^53-3. The application maps etcd's 64-bit IDs to this range, keeping their order. */
   readonly id: number
-  /** Ticks of an election timeout; above `heartbeatTicks`. */
+  /** The minimum election timeout; greater than `heartbeatTicks`. */
   readonly electionTicks: number
-  /** At least 1. */
+  /** The heartbeat interval; at least 1. */
   readonly heartbeatTicks: number
-  /** Encoded bytes of entries per append; 0: one entry per message. Infinity: no limit. */
+  /** Limits the encoded bytes of entries in one append. 0 means one entry; Infinity, no limit. */
   readonly maxSizePerMessage: number
-  /** Encoded bytes handed out and not yet applied; 0: as `maxSizePerMessage`. */
+  /** Limits the encoded bytes of entries being applied. 0 means `maxSizePerMessage`. */
   readonly maxCommittedSizePerReady: number
-  /** Payload bytes of the uncommitted tail; 0: unlimited. */
+  /** Limits the payload bytes of a leader's uncommitted entries. 0 means no limit. */
   readonly maxUncommittedSize: number
-  /** Appends in flight per peer; at least 1. */
+  /** Limits the unacknowledged appends per follower; at least 1. */
   readonly maxInflightMessages: number
-  /** Payload bytes in flight per peer; 0: unlimited, else at least `maxSizePerMessage`. */
+  /** Limits the unacknowledged payload bytes per follower. 0 means no limit. */
   readonly maxInflightBytes: number
-  /** Restart point: entries up to it are not handed out again; 0: none. */
+  /** The last index applied before a restart, or 0. Entries up to it are not applied again. */
   readonly applied: number
   readonly checkQuorum: boolean
   readonly preVote: boolean
-  /** `lease-based` needs `checkQuorum`. */
+  /** `lease-based` requires `checkQuorum`. */
   readonly readOnly: 'safe' | 'lease-based'
   readonly disableProposalForwarding: boolean
   readonly disableConfChangeValidation: boolean
   readonly stepDownOnRemoval: boolean
   readonly asyncStorageWrites: boolean
-  /** Today's library, or that of another time. */
-  readonly rules: RaftRules
+  readonly version: RaftVersion
+  readonly hooks: RaftHooks
 }
 
-/** What a node is handed besides storage. Not part of its state: a copy is given its own. */
+/** A node's source of randomness and its event listener. A clone gets its own context. */
 export interface RaftContext {
   /**
-   * Randomised election timeout in ticks, asked for at every reset (becoming follower, candidate or
-   * leader): `electionTicks` to `2 * electionTicks - 1`, both included.
+   * Returns a random timeout from `electionTicks` to `2 * electionTicks - 1`, inclusive. Called
+   * each time the node becomes a follower, candidate or leader.
    */
   drawElectionTimeout(electionTicks: number): number
-  /** Told what happens; must not touch the node. Undefined: nobody listens. */
   readonly observe: RaftListener | undefined
 }

@@ -1,73 +1,79 @@
 import { assert } from '../../base/assert.ts'
 import { restoreMembership } from './changer.ts'
 import type { RaftConfig, RaftContext } from './config.ts'
-import { appliedTo, cloneLog, createLog, lastIndex, type RaftLog, reachOf } from './log/log.ts'
+import { createApplyCursor, markApplied } from './log/apply-cursor.ts'
+import { cloneLog, createLog, type RaftLog, summarizeLog } from './log/log.ts'
 import type { Storage } from './log/storage.ts'
 import { adoptMembership } from './membership.ts'
 import { APPLY_THREAD, EMPTY_QUEUE } from './message.ts'
 import { cloneProgress } from './progress.ts'
-import { hardStateOf, type Raft, tell } from './raft.ts'
-import { cloneReads, createReads } from './read-only.ts'
-import type { HardState } from './ready.ts'
+import { emit, hardStateOf, type Raft } from './raft.ts'
+import { cloneReadQueue, createReadQueue } from './read-only.ts'
 import { becomeFollower } from './role.ts'
 import { createMembers, NO_MEMBERS } from './tracker.ts'
 
 /**
- * A node as it starts or restarts: a follower of its stored term, with no leader.
- *
- * @throws {BrokenPromise} for options that contradict each other, and for a storage that does.
+ * Starts or restarts a node from its storage, as a follower that knows no leader. Asserts that the
+ * options and the stored state are consistent.
  */
 export function createRaft(config: RaftConfig, storage: Storage, context: RaftContext): Raft {
-  checkConfig(config)
-  const raft = blankRaft(context, createLog(storage, config))
-  const { log } = raft
-  const { confState, hardState } = storage
-  adoptMembership(raft, restoreMembership(confState, { ...config, lastIndex: lastIndex(log) }))
-  if (hardState.term !== 0 || hardState.vote !== 0 || hardState.commit !== 0) load(raft, hardState)
-  if (config.applied > 0) appliedTo(log, config.applied, 0)
+  validateConfig(config)
+  const raft = emptyRaft(config, context, createLog(storage))
+  const { log, applyCursor } = raft
+  const { confState, hardState, lastIndex } = storage
+  adoptMembership(raft, restoreMembership(confState, { ...config, lastIndex }))
+  const { term, vote, commit } = hardState
+  if (term !== 0 || vote !== 0 || commit !== 0) {
+    assert(log.committed <= commit && commit <= lastIndex, 'the stored commit index is in the log')
+    log.committed = commit
+    raft.term = term
+    raft.vote = vote
+  }
+  if (config.applied > 0) {
+    assert(config.applied >= applyCursor.applied, 'every compacted entry has been applied')
+    markApplied(applyCursor, log, config.applied, 0)
+  }
+  raft.reportedHardState = hardStateOf(raft)
   becomeFollower(raft, raft.term, 0)
-  tell(raft, {
-    kind: 'started',
-    voters: raft.members.voters.map(({ id }) => id),
-    applied: log.applied,
-    ...reachOf(log),
-  })
-  raft.toldHard = hardStateOf(raft)
+  const voters = raft.members.voters.map(({ id }) => id)
+  emit(raft, { kind: 'started', voters, applied: applyCursor.applied, ...summarizeLog(log) })
   return raft
 }
 
 /**
- * A copy that goes on by itself; entries and messages are shared.
+ * Returns an independent copy of a node. Immutable values, such as entries and messages, are shared.
  *
- * @param storage A copy of the node's storage.
+ * @param storage - A clone of the node's storage.
  */
 export function cloneRaft(raft: Raft, storage: Storage, context: RaftContext): Raft {
   const { configuration, all } = raft.members
   const log = cloneLog(raft.log, storage)
-  return Object.assign(blankRaft(context, log), raft, {
+  const peers = all.map((peer) => cloneProgress(peer))
+  return Object.assign(emptyRaft(raft.config, context, log), raft, {
     context,
     log,
-    members: createMembers(configuration, all.map(cloneProgress)),
+    applyCursor: { ...raft.applyCursor },
+    members: createMembers(configuration, peers),
     votes: new Map(raft.votes),
-    reads: cloneReads(raft.reads),
+    reads: cloneReadQueue(raft.reads),
     readStates: [...raft.readStates],
     outbox: [...raft.outbox],
     afterDurable: [...raft.afterDurable],
-    onAdvance: [...raft.onAdvance],
   })
 }
 
-/** The one place that gives nodes their shape. */
-function blankRaft(context: RaftContext, log: RaftLog): Raft {
+/** New nodes and clones both start from this literal, so they share one hidden class in V8. */
+function emptyRaft(config: RaftConfig, context: RaftContext, log: RaftLog): Raft {
   return {
-    config: log.config,
+    config,
     context,
-    id: log.config.id,
+    id: config.id,
     term: 0,
     vote: 0,
     role: 'follower',
     leader: 0,
     log,
+    applyCursor: createApplyCursor(log.committed),
     members: NO_MEMBERS,
     votes: new Map(),
     electionElapsed: 0,
@@ -76,32 +82,23 @@ function blankRaft(context: RaftContext, log: RaftLog): Raft {
     transferTarget: 0,
     pendingConfIndex: 0,
     uncommittedSize: 0,
-    reads: createReads(),
+    reads: createReadQueue(),
     readStates: [],
     outbox: EMPTY_QUEUE,
     afterDurable: EMPTY_QUEUE,
-    onAdvance: EMPTY_QUEUE,
-    toldSoft: { leader: 0, role: 'follower' },
-    toldHard: { term: 0, vote: 0, commit: 0 },
+    outstanding: undefined,
+    reportedSoftState: { leader: 0, role: 'follower' },
+    reportedHardState: { term: 0, vote: 0, commit: 0 },
   }
 }
 
-function checkConfig(config: RaftConfig): void {
+function validateConfig(config: RaftConfig): void {
   const { id, electionTicks, heartbeatTicks, maxInflightBytes, maxSizePerMessage } = config
-  assert(Number.isInteger(id) && id > 0 && id < APPLY_THREAD, 'the id of a node is 1..2^53-3')
-  assert(heartbeatTicks > 0, 'heartbeats take at least one tick')
-  assert(electionTicks > heartbeatTicks, 'elections take longer than heartbeats')
-  assert(config.maxInflightMessages > 0, 'at least one append may be in flight')
-  const holdsAppend = maxInflightBytes === 0 || maxInflightBytes >= maxSizePerMessage
-  assert(holdsAppend, 'what is in flight holds at least one append')
+  assert(Number.isInteger(id) && id > 0 && id < APPLY_THREAD, 'id is from 1 to 2^53-3')
+  assert(heartbeatTicks > 0, 'heartbeatTicks is positive')
+  assert(electionTicks > heartbeatTicks, 'electionTicks is greater than heartbeatTicks')
+  assert(config.maxInflightMessages > 0, 'maxInflightMessages is positive')
+  const fitsOneAppend = maxInflightBytes === 0 || maxInflightBytes >= maxSizePerMessage
+  assert(fitsOneAppend, 'maxInflightBytes is 0 or at least maxSizePerMessage')
   assert(config.readOnly === 'safe' || config.checkQuorum, 'lease-based reads need checkQuorum')
-}
-
-function load(raft: Raft, { term, vote, commit }: HardState): void {
-  const { log } = raft
-  const isInLog = log.committed <= commit && commit <= lastIndex(log)
-  assert(isInLog, 'a stored commit index lies within the log')
-  log.committed = commit
-  raft.term = term
-  raft.vote = vote
 }

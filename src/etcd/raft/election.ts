@@ -1,222 +1,204 @@
 import { assert } from '../../base/assert.ts'
-import { EMPTY_ENTRY } from './log/entry.ts'
-import { endOf, firstIndex, lastIndex, slice } from './log/log.ts'
+import { EMPTY_ENTRY, type Entry } from './log/entry.ts'
+import { firstIndex, lastEntryId, lastIndex, readEntries } from './log/log.ts'
 import type { Message } from './message.ts'
 import { RaftPanic } from './panic.ts'
-import { becomeReplicate } from './progress.ts'
-import { appendOwn } from './propose.ts'
-import { jointVote, majorityVote, type VoteResult } from './quorum.ts'
-import { type Raft, tell } from './raft.ts'
+import { startPipeline } from './progress.ts'
+import { appendAsLeader } from './propose.ts'
+import { hasQuorum, type VoteResult, voteResult } from './quorum.ts'
+import { emit, type Raft } from './raft.ts'
 import { broadcastAppends } from './replicate.ts'
-import { becomeCandidate, becomeFollower, becomePreCandidate, resetTo } from './role.ts'
+import { becomeFollower, changeRole } from './role.ts'
 import { send } from './send.ts'
 import { findMember } from './tracker.ts'
 
-/** Marks the vote requests of a candidate that the leader itself asked to campaign. */
+/** The context of the vote requests in a leadership transfer. Voters then ignore the leader lease. */
 const TRANSFER_CONTEXT = 'CampaignTransfer'
 
-/** Whether the node may campaign at all, as for its place in the cluster. */
-export function isPromotable(raft: Raft): boolean {
-  const own = findMember(raft.members, raft.id)
-  if (own === undefined || own.isLearner) return false
-  return raft.config.rules.campaignChecks === 'lax' || raft.log.unstable.snapshot === undefined
+/** One round of voting. An election is a `VOTE` round, optionally preceded by a `PRE_VOTE` round. */
+interface Round {
+  readonly role: 'pre-candidate' | 'candidate'
+  readonly request: 'pre-vote' | 'vote'
+  readonly response: 'pre-vote-resp' | 'vote-resp'
+  readonly context: string
+}
+
+const PRE_VOTE: Round = {
+  role: 'pre-candidate',
+  request: 'pre-vote',
+  response: 'pre-vote-resp',
+  context: '',
+}
+const VOTE: Round = { role: 'candidate', request: 'vote', response: 'vote-resp', context: '' }
+const TRANSFER_VOTE: Round = { ...VOTE, context: TRANSFER_CONTEXT }
+
+/** Returns true if the node is a voter and is not waiting for a snapshot to be written. */
+export function isPromotable({ members, id, config, log }: Raft): boolean {
+  const self = findMember(members, id)
+  if (self === undefined || self.isLearner) return false
+  return config.version.campaignChecks === 'lax' || log.pendingSnapshot === undefined
 }
 
 /**
- * Begins a campaign, unless the node leads, may not, or has a change of the configuration to apply first.
+ * Starts an election if the node is eligible.
  *
- * @param isTransfer The leader asked for it: votes are then asked for at once, and leases do not count.
- * @throws {RaftPanic} as etcd 3.4 does with a snapshot that is not stored yet.
- *
- * Source: etcd-io/raft, raft.go, hup.
+ * @param isTransfer - True if the leader requested the election, which then has no pre-vote.
+ * @throws {RaftPanic} in etcd 3.4, if a snapshot is waiting to be written.
  */
-export function hup(raft: Raft, isTransfer: boolean): void {
-  if (raft.role === 'leader') tell(raft, { kind: 'hup-ignored-by-leader' })
-  else if (!isPromotable(raft)) tell(raft, { kind: 'unpromotable' })
-  else if (!mayCampaign(raft, isTransfer)) tell(raft, { kind: 'campaign-blocked' })
-  else {
-    tell(raft, { kind: 'starting-election' })
-    campaign(raft, isTransfer ? 'transfer' : raft.config.preVote ? 'pre-election' : 'election')
-  }
+export function startElection(raft: Raft, isTransfer: boolean): void {
+  const reason = whyIneligible(raft, isTransfer)
+  emit(raft, { kind: reason ?? 'starting-election' })
+  if (reason !== undefined) return
+  startRound(raft, isTransfer ? TRANSFER_VOTE : raft.config.preVote ? PRE_VOTE : VOTE)
 }
 
-function mayCampaign(raft: Raft, isTransfer: boolean): boolean {
-  const { rules } = raft.config
-  if (isTransfer && rules.campaignChecks === 'lax') return true
-  return rules.mayCampaign(hasUnappliedConfChange(raft))
+function whyIneligible(raft: Raft, isTransfer: boolean) {
+  const { log, applyCursor, config } = raft
+  if (raft.role === 'leader') return 'hup-ignored-by-leader'
+  if (!isPromotable(raft)) return 'unpromotable'
+  const isLax = config.version.campaignChecks === 'lax'
+  if (isLax && isTransfer) return undefined
+  const low = applyCursor.applied + 1
+  // etcd 3.4 reads the unapplied entries even if a pending snapshot has replaced them.
+  if (isLax && low < firstIndex(log)) throw new RaftPanic({ kind: 'campaign-with-snapshot' })
+  const unapplied = readEntries(log, low, log.committed + 1, Number.POSITIVE_INFINITY)
+  const isConfChange = ({ kind, change }: Entry) =>
+    change !== undefined && (!isLax || kind === 'conf-change')
+  return config.hooks.mayCampaign(unapplied.some(isConfChange)) ? undefined : 'campaign-blocked'
 }
 
-const SCAN = 1024
+function startRound(raft: Raft, round: Round): void {
+  const { role, request, response, context } = round
+  const term = raft.term + 1
+  // A pre-candidate requests votes for the next term without entering it.
+  changeRole(raft, role, role === 'candidate' ? term : raft.term, 0)
+  if (role === 'candidate') raft.vote = raft.id
+  emit(raft, { kind: `became-${role}` })
 
-function hasUnappliedConfChange({ log, config }: Raft): boolean {
-  const isLax = config.rules.campaignChecks === 'lax'
-  // The entries before a snapshot that is not stored yet are gone, and etcd 3.4 asks for them.
-  if (isLax && log.applied + 1 < firstIndex(log)) {
-    throw new RaftPanic({ kind: 'campaign-with-snapshot' })
-  }
-  for (let low = log.applied + 1; low <= log.committed; low += SCAN) {
-    const high = Math.min(low + SCAN, log.committed + 1)
-    for (const { change, kind } of slice(log, low, high, Number.POSITIVE_INFINITY)) {
-      if (change !== undefined && (!isLax || kind === 'conf-change')) return true
-    }
-  }
-  return false
-}
-
-function campaign(raft: Raft, kind: 'pre-election' | 'election' | 'transfer'): void {
-  const isPre = kind === 'pre-election'
-  if (isPre) becomePreCandidate(raft)
-  else becomeCandidate(raft)
-  const term = isPre ? raft.term + 1 : raft.term
-  const request = isPre ? 'pre-vote' : 'vote'
-  const { countsOwnAtOnce } = raft.config.rules
-  if (countsOwnAtOnce && countVote(raft, raft.id, false) === 'won') {
-    // Who needs no other vote tells nobody: learners hear of it by the next heartbeat.
-    if (isPre) campaign(raft, 'election')
-    else becomeLeader(raft)
+  const { countsSelfImmediately } = raft.config.version
+  if (countsSelfImmediately && countVote(raft, round, raft.id, true) === 'won') {
+    // A sole voter sends nothing. Learners find the new leader through its first heartbeat.
+    finishRound(raft, round)
     return
   }
-  const last = endOf(raft.log)
+  const last = lastEntryId(raft.log)
   for (const { id: to } of raft.members.voters) {
     if (to !== raft.id) {
-      tell(raft, { kind: 'vote-requested', request, last, to })
-      const context = kind === 'transfer' ? TRANSFER_CONTEXT : ''
+      emit(raft, { kind: 'vote-requested', request, last, to })
       send(raft, { kind: request, to, term, index: last.index, logTerm: last.term, context })
-    } else if (!countsOwnAtOnce) {
-      // The own vote counts when it is durable, as everybody's.
-      send(raft, { kind: responseOf(raft), to, term })
+    } else if (!countsSelfImmediately) {
+      // Like any other vote, the candidate's own counts only when it is durable.
+      send(raft, { kind: response, to, term })
     }
   }
 }
 
-/** The answers that the present campaign waits for. */
-function responseOf({ role }: Raft): 'vote-resp' | 'pre-vote-resp' {
-  return role === 'pre-candidate' ? 'pre-vote-resp' : 'vote-resp'
+export function handleVoteResponse(raft: Raft, { kind, from, isRejected }: Message): void {
+  const round = kind === 'pre-vote-resp' ? PRE_VOTE : VOTE
+  if (raft.role !== round.role) return
+  const result = countVote(raft, round, from, !isRejected)
+  if (result === 'lost') becomeFollower(raft, raft.term, 0)
+  if (result !== 'won') return
+  finishRound(raft, round)
+  if (round === VOTE) broadcastAppends(raft)
 }
 
-/**
- * Judges a request for a vote; terms have been settled.
- *
- * Source: etcd-io/raft, raft.go, Step, MsgVote and MsgPreVote.
- */
-export function judgeVote(raft: Raft, message: Message): void {
-  const isPre = message.kind === 'pre-vote'
-  const isGranted = raft.config.rules.grantsVote({
-    from: message.from,
+function countVote(raft: Raft, { response }: Round, from: number, isGranted: boolean): VoteResult {
+  const { votes, members } = raft
+  emit(raft, { kind: 'vote-received', response, from, isRejected: !isGranted })
+  if (!votes.has(from)) votes.set(from, isGranted)
+  if (raft.context.observe !== undefined) {
+    const count = (vote: boolean) =>
+      members.voters.filter(({ id }) => votes.get(id) === vote).length
+    emit(raft, { kind: 'votes-counted', response, granted: count(true), rejected: count(false) })
+  }
+  return voteResult(members, raft.config.hooks, ({ id }) => votes.get(id))
+}
+
+/** Moves on from a round that was won: to the real vote after a pre-vote, otherwise to leading. */
+function finishRound(raft: Raft, round: Round): void {
+  if (round === PRE_VOTE) startRound(raft, VOTE)
+  else becomeLeader(raft)
+}
+
+function becomeLeader(raft: Raft): void {
+  changeRole(raft, 'leader', raft.term, raft.id)
+  const self = findMember(raft.members, raft.id)
+  if (self !== undefined) {
+    startPipeline(self)
+    self.isRecentlyActive = true
+  } else if (raft.config.version.campaignChecks === 'lax') {
+    throw new RaftPanic({ kind: 'removed-candidate-won' })
+  }
+  // Any inherited entry could be an unapplied configuration change.
+  raft.pendingConfIndex = lastIndex(raft.log)
+  // Inherited entries commit only through an entry of the leader's term (Raft paper, section 8).
+  const isAppended = appendAsLeader(raft, [EMPTY_ENTRY])
+  assert(isAppended, 'the empty entry of a new leader is never dropped')
+  emit(raft, { kind: 'became-leader' })
+}
+
+/** Grants or rejects a vote or pre-vote. The caller has already compared the terms. */
+export function handleVoteRequest(raft: Raft, request: Message): void {
+  const isPreVote = request.kind === 'pre-vote'
+  const isGranted = raft.config.hooks.grantsVote({
+    from: request.from,
     ownVote: raft.vote,
     leader: raft.leader,
-    isFuturePreVote: isPre && message.term > raft.term,
-    last: { term: message.logTerm, index: message.index },
-    ownLast: endOf(raft.log),
+    isFuturePreVote: isPreVote && request.term > raft.term,
+    last: { term: request.logTerm, index: request.index },
+    ownLast: lastEntryId(raft.log),
   })
-  answerVote(raft, message, isGranted)
-  if (!isGranted || isPre) return
+  respondToVote(raft, request, isGranted)
+  if (!isGranted || isPreVote) return
   raft.electionElapsed = 0
-  raft.vote = message.from
+  raft.vote = request.from
 }
 
-/** Grants a vote for the term it is asked for, or refuses it in the own one. */
-export function answerVote(raft: Raft, message: Message, isGranted: boolean): void {
-  tellVote(raft, message, isGranted ? 'vote-granted' : 'vote-rejected')
-  const kind = message.kind === 'pre-vote' ? 'pre-vote-resp' : 'vote-resp'
-  const term = isGranted ? message.term : raft.term
-  send(raft, { kind, to: message.from, term, isRejected: !isGranted })
+/** A grant carries the requested term, and a rejection the voter's own. */
+export function respondToVote(raft: Raft, request: Message, isGranted: boolean): void {
+  emitVote(raft, request, isGranted ? 'vote-granted' : 'vote-rejected')
+  const { response } = request.kind === 'pre-vote' ? PRE_VOTE : VOTE
+  const term = isGranted ? request.term : raft.term
+  send(raft, { kind: response, to: request.from, term, isRejected: !isGranted })
 }
 
-/** Whether a request for a vote is not even heard, because the leader is alive. */
-export function ignoresVote(raft: Raft, message: Message): boolean {
-  const { checkQuorum, electionTicks, rules } = raft.config
+/** Returns true, and emits an event, if the leader lease makes the node ignore a vote request. */
+export function ignoreVoteInLease(raft: Raft, request: Message): boolean {
+  const { checkQuorum, electionTicks, hooks } = raft.config
   const { leader, electionElapsed } = raft
-  const isTransfer = message.context === TRANSFER_CONTEXT
-  const isLeased = rules.isLeased({
-    checkQuorum,
-    leader,
-    electionElapsed,
-    electionTicks,
-    isTransfer,
-  })
-  if (isLeased) tellVote(raft, message, 'vote-ignored-in-lease')
-  return isLeased
+  const isTransfer = request.context === TRANSFER_CONTEXT
+  const lease = { checkQuorum, leader, electionElapsed, electionTicks, isTransfer }
+  if (!hooks.isLeased(lease)) return false
+  emitVote(raft, request, 'vote-ignored-in-lease')
+  return true
 }
 
-function tellVote(
+function emitVote(
   raft: Raft,
   message: Message,
   kind: 'vote-granted' | 'vote-rejected' | 'vote-ignored-in-lease',
 ): void {
   const remainingTicks = raft.config.electionTicks - raft.electionElapsed
-  tell(raft, { kind, message, last: endOf(raft.log), vote: raft.vote, remainingTicks })
+  emit(raft, { kind, message, last: lastEntryId(raft.log), vote: raft.vote, remainingTicks })
 }
 
-/** Takes in an answer to the present campaign. */
-export function takeVote(raft: Raft, { kind, from, isRejected }: Message): void {
-  if (kind !== responseOf(raft)) return
-  const result = countVote(raft, from, isRejected)
-  if (result === 'won') winCampaign(raft)
-  else if (result === 'lost') becomeFollower(raft, raft.term, 0)
-}
-
-function winCampaign(raft: Raft): void {
-  if (raft.role === 'pre-candidate') {
-    campaign(raft, 'election')
-    return
-  }
-  becomeLeader(raft)
-  broadcastAppends(raft)
-}
-
-function becomeLeader(raft: Raft): void {
-  assert(raft.role !== 'follower', 'a follower campaigns before it leads')
-  resetTo(raft, raft.term)
-  raft.role = 'leader'
-  raft.leader = raft.id
-  const own = findMember(raft.members, raft.id)
-  if (own !== undefined) {
-    becomeReplicate(own)
-    own.isRecentlyActive = true
-  } else if (raft.config.rules.campaignChecks === 'lax') {
-    throw new RaftPanic({ kind: 'removed-candidate-won' })
-  }
-  // Whatever was inherited may hold a change of the configuration that is not applied yet.
-  raft.pendingConfIndex = lastIndex(raft.log)
-  const isAppended = appendOwn(raft, [EMPTY_ENTRY])
-  assert(isAppended, 'the empty entry of a new leader is never refused')
-  tell(raft, { kind: 'became-leader' })
-}
-
-function countVote(raft: Raft, from: number, isRejected: boolean): VoteResult {
-  const { votes, members } = raft
-  const response = responseOf(raft)
-  tell(raft, { kind: 'vote-received', response, from, isRejected })
-  if (!votes.has(from)) votes.set(from, !isRejected)
-  if (raft.context.observe !== undefined) {
-    const cast = members.voters.flatMap(({ id }) => votes.get(id) ?? [])
-    const granted = cast.filter((vote) => vote).length
-    tell(raft, { kind: 'votes-counted', response, granted, rejected: cast.length - granted })
-  }
-  return voteOn(raft, (id) => votes.get(id))
-}
-
-function voteOn(raft: Raft, voteOf: (id: number) => boolean | undefined): VoteResult {
-  const { voters, votersOutgoing } = raft.members.configuration
-  const { rules } = raft.config
-  return jointVote(majorityVote(voters, voteOf, rules), majorityVote(votersOutgoing, voteOf, rules))
-}
-
-/**
- * A leader that has not heard of a quorum for an election timeout steps down.
- *
- * Source: etcd-io/raft, raft.go, stepLeader, MsgCheckQuorum.
- */
+/** Makes the leader step down unless a quorum has responded since the previous check. */
 export function checkQuorum(raft: Raft): void {
-  const { members } = raft
-  const isActive =
-    voteOn(raft, (id) => findMember(members, id)?.isRecentlyActive ?? false) === 'won'
-  if (!raft.config.rules.keepsLeading(isActive)) {
-    tell(raft, { kind: 'quorum-inactive' })
-    becomeFollower(raft, raft.term, 0)
-  }
-  for (const peer of members.all) {
-    if (peer.id !== raft.id) peer.isRecentlyActive = false
+  const { members, config } = raft
+  const isActive = hasQuorum(members, config.hooks, (peer) => peer.isRecentlyActive)
+  for (const peer of members.all) if (peer.id !== raft.id) peer.isRecentlyActive = false
+  if (config.hooks.keepsLeading(isActive)) return
+  emit(raft, { kind: 'quorum-inactive' })
+  becomeFollower(raft, raft.term, 0)
+}
+
+/** Clears a follower's leader, which ends the lease and lets it grant votes immediately. */
+export function handleForgetLeader(raft: Raft): void {
+  const { leader } = raft
+  if (raft.config.readOnly === 'lease-based') emit(raft, { kind: 'forget-leader-ignored' })
+  else if (leader !== 0) {
+    emit(raft, { kind: 'forgot-leader', leader })
+    raft.leader = 0
   }
 }

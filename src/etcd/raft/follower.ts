@@ -2,123 +2,131 @@ import { assert } from '../../base/assert.ts'
 import { restoreMembership } from './changer.ts'
 import type { Entry } from './log/entry.ts'
 import {
-  append,
-  claimedTermAt,
-  commitTo,
-  findConflict,
-  findConflictByTerm,
   lastIndex,
-  reachOf,
-  restoreLog,
+  lastPossibleMatch,
+  putEntries,
+  putSnapshot,
+  raiseCommit,
+  summarizeLog,
   termAt,
+  withoutKnownPrefix,
 } from './log/log.ts'
+import { nextWriteIndex } from './log/writes.ts'
 import { adoptMembership } from './membership.ts'
-import type { Message, Snapshot } from './message.ts'
-import { type Raft, tell } from './raft.ts'
+import type { Message, MessageDraft, Snapshot } from './message.ts'
+import { emit, type Raft } from './raft.ts'
 import { becomeFollower } from './role.ts'
-import { acknowledge, draft, post } from './send.ts'
+import { draft, post } from './send.ts'
 
 /**
- * A follower takes in an append: what fits is appended and acknowledged, the rest is rejected with a hint.
+ * Handles an append, heartbeat or snapshot from the leader of the current term. Each gets exactly
+ * one response.
  *
- * Source: etcd-io/raft, raft.go, handleAppendEntries; log.go, maybeAppend.
+ * Source: Raft paper, figures 2 and 13.
  */
-export function takeAppend(raft: Raft, message: Message): void {
-  const { log } = raft
-  const { from, index, logTerm, entries } = message
-  if (index < log.committed) {
-    acknowledge(raft, from, log.committed)
-    return
-  }
-  const ownTerm = claimedTermAt(log, index)
-  if (!raft.config.rules.appendFits(ownTerm, logTerm)) {
-    rejectAppend(raft, message, Math.max(ownTerm, 0))
-    return
-  }
-  const last = index + entries.length
-  if (entries.length > 0) appendNew(raft, entries)
-  commitTo(log, Math.min(message.commit, last))
-  acknowledge(raft, from, last)
-}
+export function handleLeaderMessage(raft: Raft, message: Message): void {
+  const { kind, from } = message
+  if (raft.role !== 'follower') becomeFollower(raft, message.term, from)
+  raft.leader = from
+  raft.electionElapsed = 0
 
-/** Appends what is not there yet; an append whose entries all are, never cuts the log. */
-function appendNew(raft: Raft, entries: readonly Entry[]): void {
-  const { log } = raft
-  const position = findConflict(log, entries)
-  const conflict = entries[position]
-  if (conflict === undefined) return
-  const { index, term } = conflict
-  if (index <= lastIndex(log)) {
-    const existingTerm = Math.max(termAt(log, index), 0)
-    tell(raft, { kind: 'log-conflict', index, existingTerm, conflictingTerm: term })
+  const response = draft(raft, kind === 'heartbeat' ? 'heartbeat-resp' : 'app-resp', from)
+  if (kind === 'app') receiveAppend(raft, message, response)
+  else if (kind === 'heartbeat') {
+    raiseCommit(raft.log, message.commit)
+    response.context = message.context
+  } else {
+    assert(message.snapshot !== undefined, 'a MsgSnap carries a snapshot')
+    receiveSnapshot(raft, message.snapshot)
+    response.index = raft.log.committed
   }
-  assert(index > log.committed, 'nothing committed is in conflict with a leader')
-  const note = append(log, position === 0 ? entries : entries.slice(position))
-  if (note !== undefined) tell(raft, note)
-}
-
-function rejectAppend(raft: Raft, message: Message, ownTerm: number): void {
-  const { log } = raft
-  const { from, index, logTerm } = message
-  tell(raft, { kind: 'append-rejected', message, ownTerm })
-  const last = lastIndex(log)
-  // Where the logs may match: terms above the leader's are stepped over.
-  const byTerm = findConflictByTerm(log, Math.min(index, last), logTerm)
-  const hint = raft.config.rules.rejectionHint(byTerm, last)
-  const rejection = draft(raft, 'app-resp', from)
-  rejection.index = index
-  rejection.isRejected = true
-  rejection.rejectHint = hint.index
-  rejection.logTerm = hint.term
-  post(raft, rejection)
-}
-
-/** A follower takes in a heartbeat. */
-export function takeHeartbeat(raft: Raft, { from, commit, context }: Message): void {
-  commitTo(raft.log, commit)
-  const response = draft(raft, 'heartbeat-resp', from)
-  response.context = context
   post(raft, response)
 }
 
-/**
- * A follower takes in a snapshot, or tells how far it is without it.
- *
- * Source: etcd-io/raft, raft.go, handleSnapshot.
- */
-export function takeSnapshot(raft: Raft, { from, snapshot }: Message): void {
-  const { log } = raft
-  assert(snapshot !== undefined, 'a snapshot message carries one')
-  const isRestored = restore(raft, snapshot)
-  const commit = log.committed
-  tell(raft, { kind: isRestored ? 'snapshot-accepted' : 'snapshot-ignored', commit, snapshot })
-  acknowledge(raft, from, isRestored ? lastIndex(log) : commit)
+function receiveAppend(raft: Raft, message: Message, response: MessageDraft): void {
+  const { log, config } = raft
+  const { index, logTerm, entries } = message
+  if (index < log.committed) {
+    // Committed entries agree with every leader's, and may be compacted, so there is no check.
+    response.index = log.committed
+    return
+  }
+  const term = termAt(log, index)
+  const ownTerm = Math.max(term, 0)
+  if (config.hooks.appendFits(config.version.missingTermIsZero ? ownTerm : term, logTerm)) {
+    // Skipping known entries keeps a delayed append from truncating newer ones.
+    if (entries.length > 0) storeEntries(raft, withoutKnownPrefix(log, entries))
+    response.index = index + entries.length
+    raiseCommit(log, Math.min(message.commit, response.index))
+    return
+  }
+  emit(raft, { kind: 'append-rejected', message, ownTerm })
+  const hint =
+    config.version.rejectionHint === 'by-term'
+      ? lastPossibleMatch(log, { index: Math.min(index, lastIndex(log)), term: logTerm })
+      : { index: lastIndex(log), term: 0 }
+  response.isRejected = true
+  response.index = index
+  response.rejectHint = hint.index
+  response.logTerm = hint.term
 }
 
-/** Source: etcd-io/raft, raft.go, restore. */
-function restore(raft: Raft, snapshot: Snapshot): boolean {
-  const { log, config } = raft
-  const { voters, learners, votersOutgoing } = snapshot.confState
-  const isListed = [voters, learners, votersOutgoing].some((ids) => ids.includes(raft.id))
-  if (!config.rules.takesSnapshot(snapshot.index, log.committed, isListed)) {
-    const isNew = snapshot.index > log.committed
-    if (isNew && !isListed) tell(raft, { kind: 'snapshot-without-self', snapshot })
-    return false
+function storeEntries(raft: Raft, entries: readonly Entry[]): void {
+  const { log } = raft
+  const first = entries[0]
+  if (first !== undefined && first.index <= lastIndex(log)) {
+    const { index, term } = first
+    const existingTerm = Math.max(termAt(log, index), 0)
+    emit(raft, { kind: 'log-conflict', index, existingTerm, conflictingTerm: term })
+    const kind = index <= log.tail.first ? 'unstable-replaced' : 'unstable-truncated'
+    putEntries(log, entries)
+    emit(raft, { kind, index })
+  } else putEntries(log, entries)
+}
+
+function receiveSnapshot(raft: Raft, snapshot: Snapshot): void {
+  const { log } = raft
+  const verdict = classifySnapshot(raft, snapshot)
+  switch (verdict) {
+    case 'obsolete':
+      break
+    case 'without-self':
+      emit(raft, { kind: 'snapshot-without-self', snapshot })
+      break
+    case 'in-log':
+      emit(raft, { kind: 'snapshot-fast-forwarded', ...summarizeLog(log), snapshot })
+      raiseCommit(log, snapshot.index)
+      break
+    case 'needed':
+      installSnapshot(raft, snapshot)
   }
-  if (raft.role !== 'follower') {
-    tell(raft, { kind: 'snapshot-to-leader' })
-    becomeFollower(raft, raft.term + 1, 0)
-    return false
+  const kind = verdict === 'needed' ? 'snapshot-accepted' : 'snapshot-ignored'
+  emit(raft, { kind, commit: log.committed, snapshot })
+}
+
+function classifySnapshot({ id, log, config }: Raft, { index, term, confState }: Snapshot) {
+  const { voters, learners, votersOutgoing } = confState
+  const isListed = [...voters, ...learners, ...votersOutgoing].includes(id)
+  if (config.hooks.acceptsSnapshot(index, log.committed, isListed)) {
+    return termAt(log, index) === term ? 'in-log' : 'needed'
   }
-  if (termAt(log, snapshot.index) === snapshot.term) {
-    tell(raft, { kind: 'snapshot-fast-forwarded', ...reachOf(log), snapshot })
-    commitTo(log, snapshot.index)
-    return false
+  return index > log.committed && !isListed ? 'without-self' : 'obsolete'
+}
+
+function installSnapshot(raft: Raft, snapshot: Snapshot): void {
+  const { log, config, applyCursor } = raft
+  const before = {
+    committed: log.committed,
+    applied: applyCursor.applied,
+    applying: applyCursor.delivered,
+    unstable: {
+      entries: { first: log.tail.first, length: log.tail.length },
+      offsetInProgress: nextWriteIndex(log, config.version),
+    },
   }
-  tell(raft, { kind: 'snapshot-restoring', log, snapshot })
-  restoreLog(log, snapshot)
-  const settings = { ...config, lastIndex: lastIndex(log) }
+  emit(raft, { kind: 'snapshot-restoring', log: before, snapshot })
+  putSnapshot(log, snapshot)
+  const settings = { ...config, lastIndex: snapshot.index }
   adoptMembership(raft, restoreMembership(snapshot.confState, settings))
-  tell(raft, { kind: 'snapshot-restored', ...reachOf(log), snapshot })
-  return true
+  emit(raft, { kind: 'snapshot-restored', ...summarizeLog(log), snapshot })
 }

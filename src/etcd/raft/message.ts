@@ -1,14 +1,14 @@
 import type { ConfState } from './conf-change.ts'
 import { type Entry, NO_ENTRIES } from './log/entry.ts'
 
-/** Nobody. */
+/** The node ID that means no node. */
 export const NONE = 0
-/** Where storage writes go in asynchronous mode; no node may have this id. */
+/** The reserved ID of the thread that writes to storage, with `asyncStorageWrites`. */
 export const APPEND_THREAD = 2 ** 53 - 1
-/** Where entries to apply go in asynchronous mode; no node may have this id. */
+/** The reserved ID of the thread that applies entries, with `asyncStorageWrites`. */
 export const APPLY_THREAD = 2 ** 53 - 2
 
-/** Messages between nodes ask or answer; local ones never travel. Named as in etcd's raft, without `Msg`. */
+/** etcd's message types without the `Msg` prefix. Local messages never cross the network. */
 const KINDS = {
   hup: 'local',
   beat: 'local',
@@ -36,18 +36,16 @@ const KINDS = {
   'forget-leader': 'request',
 } as const
 
-/** The message type. Source: etcd-io/raft, raftpb/raft.proto, MessageType. */
 export type MessageKind = keyof typeof KINDS
 
-/** What a kind of message is between nodes. */
-export function purposeOf(kind: MessageKind): 'local' | 'request' | 'response' {
-  // Nearly all messages are of these four, and a look into the table costs ten times as much.
+export function categoryOf(kind: MessageKind): 'local' | 'request' | 'response' {
+  // Nearly all messages are of these four kinds, and comparing is much faster than the lookup.
   if (kind === 'app' || kind === 'heartbeat') return 'request'
   if (kind === 'app-resp' || kind === 'heartbeat-resp') return 'response'
   return KINDS[kind]
 }
 
-/** A state of the application up to an index. `data` is opaque to raft. */
+/** The application's state up to `index`. `data` is opaque to Raft. */
 export interface Snapshot {
   readonly index: number
   readonly term: number
@@ -56,16 +54,18 @@ export interface Snapshot {
 }
 
 /**
- * One message. Immutable; entries and snapshot are shared by sender and receivers.
+ * An immutable message. Its entries and snapshot are shared between sender and receiver.
  *
- * All kinds have one shape, so that the code which handles every message of a simulation stays
- * monomorphic; fields a kind does not use hold 0, '' or undefined.
+ * All kinds have the same fields, which keeps the code that handles them monomorphic. Unused fields
+ * are zero, empty or undefined.
+ *
+ * Source: etcd-io/raft, raftpb/raft.proto, Message.
  */
 export interface Message {
   readonly kind: MessageKind
   readonly from: number
   readonly to: number
-  /** 0: local, or a proposal or read that may be forwarded across terms. */
+  /** 0 in local messages, and in proposals and reads, which are valid in any term. */
   readonly term: number
   readonly logTerm: number
   readonly index: number
@@ -75,19 +75,24 @@ export interface Message {
   readonly snapshot: Snapshot | undefined
   readonly isRejected: boolean
   readonly rejectHint: number
-  /** One char per byte: read position of heartbeats, or the mark of a transfer campaign. */
+  /** Identifies a read in a heartbeat, or a leadership transfer in a vote request. */
   readonly context: string
-  /** What a storage thread sends when its work is durable, in this order. */
+  /** The messages that a storage thread delivers, in order, when it has finished this request. */
   readonly responses: readonly Message[]
 }
 
-/** Shared by all messages that bring no answers for others. */
+/**
+ * Identifies a finished write; the fields of a MsgStorageAppendResp. `index` and `logTerm` name the
+ * last entry written, or are 0. `term` is the node's term at the time, or 0 if it is irrelevant.
+ */
+export type WriteReceipt = Pick<Message, 'term' | 'index' | 'logTerm' | 'snapshot'>
+
 export const NO_MESSAGES: readonly Message[] = []
 
-/** A message that its sender still fills in. */
+/** A message that its sender is still filling in. */
 export type MessageDraft = { -readonly [Field in keyof Message]: Message[Field] }
 
-/** A message that holds nothing more yet. All begin here, the one place that gives them their shape. */
+/** Creates a message with empty fields. Every message starts here, so all have the same shape. */
 export function draftMessage(
   kind: MessageKind,
   from: number,
@@ -112,19 +117,19 @@ export function draftMessage(
   }
 }
 
-/** A message with the given fields; all others hold "nothing". For tests and rare messages. */
+/** Creates a message from the given fields. Slower than `draftMessage`. */
 export function createMessage(
   fields: Partial<Message> & Pick<Message, 'kind' | 'from' | 'to'>,
 ): Message {
   return Object.assign(draftMessage(fields.kind, fields.from, fields.to, 0), fields)
 }
 
-/** A queue with nothing in it; never pushed to. */
+/** The shared empty queue. Add to a queue only through `enqueue`, which never modifies this one. */
 export const EMPTY_QUEUE: Message[] = []
 
 /**
- * The queue with one more message: an empty one is replaced by a new one, so that queues may be handed
- * out, and a queue of one, as most are, takes no more room than that.
+ * Adds a message and returns the queue. An empty queue is replaced instead of modified, which also
+ * avoids spare capacity in the common queue of one message.
  */
 export function enqueue(queue: Message[], message: Message): Message[] {
   if (queue.length === 0) return [message]

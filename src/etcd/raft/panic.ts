@@ -1,25 +1,23 @@
 import { BrokenPromise } from '../../base/assert.ts'
 
-/** Why a node cannot go on. Terms and indexes as they were then. */
 export type PanicReason =
-  /** A leader counts on entries that this node acknowledged once and does not have. */
+  /** The leader sent a commit index past the end of the log: the node lost acknowledged entries. */
   | { readonly kind: 'commit-beyond-log'; readonly commit: number; readonly lastIndex: number }
-  /** Etcd 3.4: an election is due while a snapshot waits to be stored. */
+  /** etcd 3.4 only: an election timed out while a snapshot was waiting to be written. */
   | { readonly kind: 'campaign-with-snapshot' }
-  /** Etcd 3.4: a candidate has applied its own removal, and then wins. */
+  /** etcd 3.4 only: a candidate applied its own removal and then won the election. */
   | { readonly kind: 'removed-candidate-won' }
-  /** A change of the configuration leaves nobody who votes. */
   | { readonly kind: 'removed-all-voters' }
 
 /**
- * Etcd's library panics here: the process of the node ends. An owner that simulates such a process
- * catches it; for everybody else a promise is broken. The node must not be used any more.
+ * Thrown where etcd's library panics. A simulated server catches it and exits; anywhere else it is a
+ * failed assertion. The node must not be used afterwards.
  */
 export class RaftPanic extends BrokenPromise {
   readonly reason: PanicReason
 
   constructor(reason: PanicReason) {
-    super(`no node comes to "${reason.kind}"`)
+    super(`Raft does not panic with "${reason.kind}"`)
     this.name = 'RaftPanic'
     this.reason = reason
   }

@@ -1,209 +1,226 @@
 import { assert } from '../../base/assert.ts'
+import type { RaftVersion } from './version.ts'
 
 /**
- * What a leader knows about one peer: the last index it surely has, the next one to send, and how.
+ * The leader's view of one member's log, with flow control for the appends sent to it.
  *
- * `match < next`, but for a peer that rejects what it has acknowledged, with the rules of etcd 3.4. Every
- * change of `state` clears `isFlowPaused`, `pendingSnapshot` and the window.
+ * Each `record` function is the transition for one event, and `sendAllowance` tells the sender what
+ * the resulting state permits. `match < next` holds unless `RaftVersion.probesBelowMatch` is set.
  *
- * Source: etcd-io/raft, tracker/progress.go and inflights.go.
+ * The state names are those of etcd-io/raft, tracker/state.go.
  */
-export interface Progress extends WindowLimits {
+export interface Progress {
   readonly id: number
-  /** Last index that the peer has acknowledged. */
+  readonly isLearner: boolean
+  readonly limits: WindowLimits
+  /** The highest index that the member has acknowledged. */
   match: number
-  /** First index to send next; ahead of what was acknowledged while replicating. */
+  /** The index of the next entry to send. */
   next: number
-  /** Probing sends one append at a time, replicating a stream of them; a snapshot in transfer stops both. */
-  state: 'probe' | 'replicate' | 'snapshot'
-  /** Highest commit index that the peer may have been told. */
+  /** The highest commit index that the member can have learned from the messages sent so far. */
   sentCommit: number
-  /** Index of the snapshot in transfer; 0 otherwise. */
-  pendingSnapshot: number
-  /** Heard of since the last check for an active quorum. */
+  /** Whether the member has responded since the last quorum check. */
   isRecentlyActive: boolean
-  isFlowPaused: boolean
-  isLearner: boolean
-  readonly inflights: Inflights
+  flow: Probe | Pipeline | SnapshotTransfer
 }
 
-/** Appends on the way, oldest first. */
-interface Inflights {
-  /** Last index and payload bytes alternate: an object for each would cost a tenth of all speed. */
-  readonly records: number[]
-  /** Records before this position are free again. */
-  from: number
+/** The leader does not know where the logs agree, and sends one append at a time to find out. */
+interface Probe {
+  readonly state: 'probe'
+  readonly awaitsResponse: boolean
 }
 
-/** How much may be on the way to one peer. */
+/** The logs agree, and the leader sends appends without waiting, up to a window. */
+interface Pipeline {
+  readonly state: 'replicate'
+  /** The last index of each unacknowledged append, oldest first. */
+  readonly lastIndexes: number[]
+  /** The payload bytes of the same appends. Not filled if there is no byte limit. */
+  readonly sizes: number[]
+  /** Whether a response has earned one empty append, which may be sent despite a full window. */
+  maySendEmpty: boolean
+}
+
+/** A snapshot is in transit, and no appends are sent. */
+interface SnapshotTransfer {
+  readonly state: 'snapshot'
+  readonly index: number
+}
+
 export interface WindowLimits {
   readonly maxInflightMessages: number
-  /** 0: unlimited. Soft: the append that crosses it may still go. */
+  /** 0 means no limit. The append that crosses the limit is still sent. */
   readonly maxInflightBytes: number
 }
 
-/** The progress of a new peer. */
+export const PROBE_READY: Probe = { state: 'probe', awaitsResponse: false }
+const PROBE_WAITING: Probe = { state: 'probe', awaitsResponse: true }
+
+/** Creates the progress of a newly added member. It counts as active until the next quorum check. */
 export function createProgress(id: number, next: number, limits: WindowLimits): Progress {
   return {
     id,
+    isLearner: false,
+    limits,
     match: 0,
     next,
-    state: 'probe',
     sentCommit: 0,
-    pendingSnapshot: 0,
     isRecentlyActive: true,
-    isFlowPaused: false,
-    isLearner: false,
-    inflights: { records: [], from: 0 },
-    maxInflightMessages: limits.maxInflightMessages,
-    maxInflightBytes: limits.maxInflightBytes,
+    flow: PROBE_READY,
   }
 }
 
-/** A copy that goes on by itself. */
-export function cloneProgress(progress: Progress): Progress {
-  const { records, from } = progress.inflights
-  const inflights = { records: records.slice(from), from: 0 }
-  return Object.assign(createProgress(progress.id, 0, progress), progress, { inflights })
-}
-
-/** Begins anew, as for a new term: nothing is known but the role as a learner. */
-export function resetProgress(progress: Progress, lastIndex: number, isSelf: boolean): void {
-  progress.match = isSelf ? lastIndex : 0
-  progress.next = lastIndex + 1
-  progress.sentCommit = 0
-  progress.isRecentlyActive = false
-  enter(progress, 'probe')
-}
-
-/** What may go to a peer whose window is full: appends without entries now and then, or nothing. */
-export type FullWindow = 'probes' | 'closed'
-
-/** Whether no append may be sent now. */
-export function isPaused(progress: Progress, fullWindow: FullWindow = 'probes'): boolean {
-  if (fullWindow === 'closed' && progress.state === 'replicate') return isWindowFull(progress)
-  return progress.state === 'snapshot' || progress.isFlowPaused
-}
-
-/** Sends one append at a time, behind what the peer surely has or was sent as a snapshot. */
-export function becomeProbe(progress: Progress): void {
-  const last = Math.max(progress.match, progress.pendingSnapshot)
-  enter(progress, 'probe')
-  goBack(progress, last + 1)
-}
-
-/** Sends appends without waiting for answers, as many as the window holds. */
-export function becomeReplicate(progress: Progress): void {
-  enter(progress, 'replicate')
-  progress.next = progress.match + 1
-}
-
-/** Sends nothing more until a snapshot up to `index` has arrived. */
-export function becomeSnapshot(progress: Progress, index: number): void {
-  enter(progress, 'snapshot')
-  progress.pendingSnapshot = index
-  progress.next = index + 1
-  progress.sentCommit = index
-}
-
-function enter(progress: Progress, state: Progress['state']): void {
-  progress.state = state
-  progress.isFlowPaused = false
-  progress.pendingSnapshot = 0
-  freeInflights(progress.inflights, Number.MAX_VALUE)
-}
-
-function goBack(progress: Progress, next: number): void {
-  progress.next = next
-  progress.sentCommit = Math.min(progress.sentCommit, next - 1)
-}
-
-/** Takes in an acknowledgement; false when it says nothing new. */
-export function maybeUpdate(progress: Progress, index: number): boolean {
-  if (progress.next <= index) progress.next = index + 1
-  if (index <= progress.match) return false
-  progress.match = index
-  progress.isFlowPaused = false
-  return true
-}
-
-/** An append that a peer has rejected. */
-interface Rejection {
-  /** The index before the append. */
-  readonly rejected: number
-  /** Where the logs may match. */
-  readonly hint: number
-  /** Lowest index to send next. */
-  readonly lowestNext: number
-}
-
-/** Takes in a rejection; false when it is stale. */
-export function maybeDecrease(
-  progress: Progress,
-  { rejected, hint, lowestNext }: Rejection,
-): boolean {
-  const { match, next } = progress
-  if (progress.state === 'replicate') {
-    if (rejected <= match) return false
-    goBack(progress, match + 1)
-    return true
+export function cloneProgress(peer: Progress, isLearner = peer.isLearner): Progress {
+  const { id, next, limits, flow } = peer
+  const copy = Object.assign(createProgress(id, next, limits), peer, { isLearner })
+  if (flow.state === 'replicate') {
+    copy.flow = createPipeline([...flow.lastIndexes], [...flow.sizes], flow.maySendEmpty)
   }
-  if (rejected !== next - 1) return false
-  goBack(progress, Math.max(Math.min(rejected, hint + 1), lowestNext))
-  progress.isFlowPaused = false
-  return true
+  return copy
 }
 
-/** Whether an append, even an empty one, would tell the peer of a higher commit index. */
-export function canBumpCommit(progress: Progress, commit: number): boolean {
-  return commit > progress.sentCommit && progress.sentCommit < progress.next - 1
+function createPipeline(lastIndexes: number[], sizes: number[], maySendEmpty: boolean): Pipeline {
+  return { state: 'replicate', lastIndexes, sizes, maySendEmpty }
 }
 
-/** Notes that an append with `count` entries of `bytes` payload has been sent. */
-export function noteSent(progress: Progress, count: number, bytes: number): void {
-  const { state, inflights, maxInflightMessages } = progress
-  assert(state !== 'snapshot', 'no append is sent while a snapshot is on the way')
-  if (state === 'probe') {
-    if (count > 0) progress.isFlowPaused = true
+/** Returns which appends flow control permits now: any, only one without entries, or none. */
+export function sendAllowance(peer: Progress): 'entries' | 'empty' | 'none' {
+  const { flow } = peer
+  switch (flow.state) {
+    case 'replicate':
+      if (!isWindowFull(flow, peer.limits)) return 'entries'
+      return flow.maySendEmpty ? 'empty' : 'none'
+    case 'probe':
+      return flow.awaitsResponse ? 'none' : 'entries'
+    case 'snapshot':
+      return 'none'
+  }
+}
+
+/** Returns true if the in-flight window has reached its message or byte limit. */
+export function isWindowFull({ lastIndexes, sizes }: Pipeline, limits: WindowLimits): boolean {
+  if (lastIndexes.length >= limits.maxInflightMessages) return true
+  if (limits.maxInflightBytes === 0) return false
+  return sizes.reduce((sum, size) => sum + size, 0) >= limits.maxInflightBytes
+}
+
+function dropOldest({ lastIndexes, sizes }: Pipeline): void {
+  lastIndexes.shift()
+  if (sizes.length > 0) sizes.shift()
+}
+
+/** Returns true if an append, even an empty one, could raise the member's commit index. */
+export function lacksCommit({ sentCommit, next }: Progress, commit: number): boolean {
+  return sentCommit < Math.min(commit, next - 1)
+}
+
+/** Starts to pipeline appends after the last acknowledged entry. */
+export function startPipeline(peer: Progress): void {
+  peer.flow = createPipeline([], [], false)
+  peer.next = peer.match + 1
+}
+
+/** Moves back to `next`. The commit index sent with the abandoned appends may not have arrived. */
+function rewind(peer: Progress, next: number, flow: Progress['flow']): void {
+  peer.flow = flow
+  peer.next = next
+  peer.sentCommit = Math.min(peer.sentCommit, next - 1)
+}
+
+/** Discards everything learned about the member's log in an earlier term or role. */
+export function recordRoleChange(peer: Progress, match: number, next: number): void {
+  peer.match = match
+  peer.next = next
+  peer.sentCommit = 0
+  peer.isRecentlyActive = false
+  peer.flow = PROBE_READY
+}
+
+/** Records that an append with `count` entries of `size` payload bytes was sent. */
+export function recordAppend(peer: Progress, count: number, size: number, commit: number): void {
+  const { flow, limits } = peer
+  assert(flow.state !== 'snapshot', 'no append is sent while a snapshot is in transit')
+  peer.sentCommit = commit
+  if (flow.state === 'probe') {
+    if (count > 0) peer.flow = PROBE_WAITING
     return
   }
-  if (count > 0) {
-    assert(inflightCount(progress) < maxInflightMessages, 'nothing is added to a full window')
-    progress.next += count
-    inflights.records.push(progress.next - 1, bytes)
+  flow.maySendEmpty = false
+  if (count === 0) return
+  assert(flow.lastIndexes.length < limits.maxInflightMessages, 'the in-flight window has room')
+  peer.next += count
+  flow.lastIndexes.push(peer.next - 1)
+  if (limits.maxInflightBytes > 0) flow.sizes.push(size)
+}
+
+/** Records that the member has the log up to `index`. Returns false if the response is stale. */
+export function recordAck(peer: Progress, index: number, version: RaftVersion): boolean {
+  const { flow } = peer
+  const confirmsProbe =
+    version.resumesCaughtUpProbe && flow.state === 'probe' && index === peer.match
+  peer.next = Math.max(peer.next, index + 1)
+  if (index <= peer.match && !confirmsProbe) return false
+  peer.match = index
+  if (flow.state === 'probe') startPipeline(peer)
+  else if (flow.state === 'replicate') {
+    const { lastIndexes } = flow
+    while (lastIndexes.length > 0 && (lastIndexes[0] ?? 0) <= index) dropOldest(flow)
+    flow.maySendEmpty = version.fullWindow === 'send-empty'
   }
-  progress.isFlowPaused = isWindowFull(progress)
+  return true
 }
 
-/** How many appends are on the way. */
-export function inflightCount({ inflights }: Progress): number {
-  return (inflights.records.length - inflights.from) / 2
+/**
+ * Records that the member rejected an append. Returns false if the response is stale.
+ *
+ * @param rejected - The index that preceded the entries of the append.
+ * @param hint - The highest index at which the logs can agree.
+ */
+export function recordRejection(
+  peer: Progress,
+  rejected: number,
+  hint: number,
+  version: RaftVersion,
+): boolean {
+  const { flow, match } = peer
+  const isPipelined = flow.state === 'replicate'
+  const isCurrent = isPipelined ? rejected > match : rejected === peer.next - 1
+  if (!isCurrent) return false
+  const floor = version.probesBelowMatch ? 0 : match
+  const previous = isPipelined ? match : Math.max(floor, Math.min(hint, rejected - 1))
+  rewind(peer, previous + 1, flow.state === 'snapshot' ? flow : PROBE_READY)
+  return true
 }
 
-/** Whether as much is on the way as may be. */
-export function isWindowFull(progress: Progress): boolean {
-  const { inflights, maxInflightMessages, maxInflightBytes } = progress
-  if (inflightCount(progress) >= maxInflightMessages) return true
-  if (maxInflightBytes === 0) return false
-  let bytes = 0
-  for (let at = inflights.from + 1; at < inflights.records.length; at += 2) {
-    bytes += inflights.records[at] ?? 0
+/** Permits one more append, in case the appends in flight or their responses were lost. */
+export function recordHeartbeatResponse(peer: Progress, version: RaftVersion): void {
+  const { flow } = peer
+  if (flow.state === 'probe') peer.flow = PROBE_READY
+  else if (flow.state === 'replicate' && isWindowFull(flow, peer.limits)) {
+    if (version.fullWindow === 'send-empty') flow.maySendEmpty = true
+    else dropOldest(flow)
   }
-  return bytes >= maxInflightBytes
 }
 
-/** Frees the oldest append of a full window. */
-export function freeOldest(progress: Progress): void {
-  const { records, from } = progress.inflights
-  if (isWindowFull(progress)) freeInflights(progress.inflights, records[from] ?? 0)
+/** Abandons the appends in flight, which were probably lost. */
+export function recordUnreachable(peer: Progress): void {
+  if (peer.flow.state === 'replicate') rewind(peer, peer.match + 1, PROBE_READY)
 }
 
-/** Frees the window up to an index. */
-export function freeInflights(inflights: Inflights, upTo: number): void {
-  const { records } = inflights
-  while ((records[inflights.from] ?? Number.POSITIVE_INFINITY) <= upTo) inflights.from += 2
-  // Free records are dropped many at a time.
-  if (inflights.from < records.length && inflights.from < 1024) return
-  records.splice(0, inflights.from)
-  inflights.from = 0
+export function recordSnapshot(peer: Progress, index: number): void {
+  peer.flow = { state: 'snapshot', index }
+  peer.next = index + 1
+  peer.sentCommit = index
+}
+
+/**
+ * Records the end of a snapshot transfer. The next probe waits for a response from the member,
+ * which needs time to install the snapshot. Returns false if no snapshot was in transit.
+ */
+export function recordSnapshotResult(peer: Progress, isDelivered: boolean): boolean {
+  const { flow, match } = peer
+  if (flow.state !== 'snapshot') return false
+  const previous = isDelivered ? Math.max(match, flow.index) : match
+  rewind(peer, previous + 1, PROBE_WAITING)
+  return true
 }

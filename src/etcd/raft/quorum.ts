@@ -1,58 +1,71 @@
-import type { RaftRules } from './rules.ts'
+import type { RaftHooks } from './bug-hooks.ts'
 
-/** How a vote stands; `pending` while missing votes can still decide it. */
+/**
+ * The voters of a configuration. A quorum is a majority of each half (Raft paper, section 6). An
+ * empty half imposes no condition, so `outgoing` is empty unless the configuration is joint.
+ */
+interface Voters<Voter> {
+  readonly incoming: readonly Voter[]
+  readonly outgoing: readonly Voter[]
+}
+
+/** `pending` means that the missing votes can still decide the election either way. */
 export type VoteResult = 'won' | 'lost' | 'pending'
 
-/**
- * The highest index that a majority has acknowledged: infinity without voters, for an empty half of a
- * joint configuration decides nothing.
- *
- * @param indexes What each voter has acknowledged, in any order; 0 for unknown. Not changed.
- *
- * Source: etcd-io/raft, quorum/majority.go, CommittedIndex.
- */
-export function majorityIndex(indexes: readonly number[], rules: RaftRules): number {
-  if (indexes.length === 0) return Number.POSITIVE_INFINITY
-  const needed = rules.majority(indexes.length)
-  let highest = 0
-  for (const index of indexes) {
-    if (index > highest && countFrom(indexes, index) >= needed) highest = index
-  }
-  return highest
+/** Returns true if the voters that satisfy `agrees` form a quorum. */
+export function hasQuorum<Voter>(
+  { incoming, outgoing }: Voters<Voter>,
+  hooks: RaftHooks,
+  agrees: (voter: Voter) => boolean,
+): boolean {
+  const hasMajority = (half: readonly Voter[]) =>
+    half.length === 0 || half.filter(agrees).length >= hooks.majority(half.length)
+  return hasMajority(incoming) && hasMajority(outgoing)
 }
 
-function countFrom(indexes: readonly number[], least: number): number {
-  let count = 0
-  for (const index of indexes) if (index >= least) count += 1
-  return count
-}
-
-/**
- * How a vote stands among the voters of one majority; without voters it is won.
- *
- * @param votes By voter: true, false, or undefined when it is not known yet.
- *
- * Source: etcd-io/raft, quorum/majority.go, VoteResult.
- */
-export function majorityVote(
-  voters: readonly number[],
-  voteOf: (id: number) => boolean | undefined,
-  rules: RaftRules,
+/** @param voteOf - Returns whether a voter granted its vote, or undefined if it has not responded. */
+export function voteResult<Voter>(
+  voters: Voters<Voter>,
+  hooks: RaftHooks,
+  voteOf: (voter: Voter) => boolean | undefined,
 ): VoteResult {
-  let granted = 0
-  let missing = 0
-  for (const id of voters) {
-    const vote = voteOf(id)
-    if (vote === undefined) missing += 1
-    else if (vote) granted += 1
-  }
-  const needed = voters.length === 0 ? 0 : rules.majority(voters.length)
-  if (granted >= needed) return 'won'
-  return granted + missing >= needed ? 'pending' : 'lost'
+  if (hasQuorum(voters, hooks, (voter) => voteOf(voter) === true)) return 'won'
+  return hasQuorum(voters, hooks, (voter) => voteOf(voter) !== false) ? 'pending' : 'lost'
 }
 
-/** How a vote stands when both halves of a joint configuration must agree. */
-export function jointVote(one: VoteResult, other: VoteResult): VoteResult {
-  if (one === other) return one
-  return one === 'lost' || other === 'lost' ? 'lost' : 'pending'
+/**
+ * Returns the highest index that a quorum has acknowledged, but at least `floor`. Returns Infinity
+ * if there are no voters.
+ */
+export function quorumIndex(
+  { incoming, outgoing }: Voters<{ readonly match: number }>,
+  hooks: RaftHooks,
+  floor: number,
+): number {
+  return Math.min(majorityIndex(incoming, hooks, floor), majorityIndex(outgoing, hooks, floor))
+}
+
+/**
+ * Climbs from `floor`: while a majority is past the index, moves up to the slowest of them. Most
+ * acknowledgements commit nothing, and then this takes a single pass.
+ */
+function majorityIndex(
+  half: readonly { readonly match: number }[],
+  hooks: RaftHooks,
+  floor: number,
+): number {
+  if (half.length === 0) return Number.POSITIVE_INFINITY
+  const needed = Math.max(1, hooks.majority(half.length))
+  let index = floor
+  while (true) {
+    let ahead = 0
+    let slowest = 0
+    for (const { match } of half) {
+      if (match <= index) continue
+      if (ahead === 0 || match < slowest) slowest = match
+      ahead += 1
+    }
+    if (ahead < needed) return index
+    index = slowest
+  }
 }

@@ -1,93 +1,95 @@
 /**
- * etcd's Raft as a pure state machine.
+ * The Raft of etcd 3.4 and later, as a state machine without I/O. It behaves like etcd-io/raft,
+ * message for message, and is tested against that library's data-driven tests and against
+ * recordings of the copy inside etcd v3.4.23.
  *
- * **The idea.** A node (`Raft`) is plain data. It sees no clock, no network, no disk and no chance: its
- * owner hands in ticks as counts, messages, and what storage holds, and takes out a `Ready`: what to
- * write, what to send, what to apply. An owner calls `createRaft` and `clone` (`create.ts`), the functions
- * of `node.ts` (in) and `raw-node.ts` (out), and may keep its log in a `MemoryStorage`; everything else in
- * this folder serves them.
+ * A node (`Raft`) is plain data, so a simulation can fork it. The application creates or clones it
+ * (`create.ts`), feeds it ticks, messages and proposals (`node.ts`), and collects a `Ready` with
+ * the entries to write, messages to send and entries to apply (`raw-node.ts`).
  *
- * **The life of a proposal.** `propose` steps a `prop` message into the leader (`propose.ts`): entries get
- * term and index, go to the unstable end of the log (`log.ts`, `unstable.ts`), and as an `app` message to
- * every peer (`replicate.ts`) as far as its progress allows (`progress.ts`). The next `Ready` hands the
- * entries out to be written and the messages to be sent. A follower (`follower.ts`) appends what fits its log
- * and answers; its answer leaves only after the entries are durable. The leader (`leader-responses.ts`) counts
- * (`quorum.ts`), commits what a quorum has and what is of its own term (`commit.ts`), tells the peers, and
- * the next `Ready` hands the entries out to be applied.
+ * `step.ts` compares the term of an incoming message and routes it by kind:
  *
- * **Who leads.** `election.ts`: a follower whose election timer runs out asks for votes, first without
- * consequences if pre-vote is on. `step.ts` settles terms before any message is handled, and then gives it to
- * the role. `transfer.ts` hands leadership over, `read-index.ts` answers linearizable reads without a log entry,
- * `membership.ts` changes who belongs to the cluster - one voter at a time, or through a joint configuration
- * (`changer.ts`) - when such an entry is *applied*.
+ * - Elections: `election.ts`, with leadership transfer in `transfer.ts`.
+ * - Replication: the leader appends a proposal (`propose.ts`) to its log (`log/`) and sends it
+ *   (`replicate.ts`) as far as flow control allows (`progress.ts`). Followers append and respond
+ *   (`follower.ts`). The responses (`leader-responses.ts`) advance the commit index (`quorum.ts`).
+ * - Linearizable reads without a log entry: `read-index.ts`.
+ * - Configuration changes, which take effect when applied: `membership.ts` and `changer.ts`.
  *
- * **What may differ.** Each choice that safety hangs on, and each in which etcd 3.4 differs from today's
- * library, is one member of `rules.ts`, handed in with the options: `raftRules`, `raftRules34`, or either with
- * something broken on purpose. **What happens** is told to an optional observer as typed values (`trace-events.ts`);
- * wordings are somebody else's.
+ * Two values in the configuration vary the behaviour: `RaftVersion` selects a release of the
+ * library, and `RaftHooks` holds the safety decisions that an injected bug can replace. Where the
+ * library writes a log line, a node emits a `RaftEvent`; where it panics, a node throws `RaftPanic`.
  *
- * **Numbers.** Ids are 1..2^53-3, 0 is nobody. Terms begin at 0, the first entry has index 1. Ticks are
- * whole. Entries, messages and snapshots are immutable and shared; a copy of a node (`create.ts`) shares the
- * arrays behind its log, too.
+ * Node IDs range from 1 to 2^53-3, and 0 means none. The first entry has index 1. Entries, messages
+ * and snapshots are immutable and shared between nodes.
  *
- * **When it cannot go on** a node throws a `RaftPanic` (`panic.ts`) where etcd's library panics.
- *
- * Source: etcd-io/raft at cdfbeed3, raft.go. Etcd v3.4.23, raft/.
+ * Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm";
+ * etcd-io/raft at cdfbeed3; etcd v3.4.23, raft/.
  */
 
 import type { RaftConfig, RaftContext } from './config.ts'
+import type { ApplyCursor } from './log/apply-cursor.ts'
+import type { Entry } from './log/entry.ts'
 import type { RaftLog } from './log/log.ts'
-import type { Message } from './message.ts'
-import type { Reads } from './read-only.ts'
+import type { Message, WriteReceipt } from './message.ts'
+import type { ReadQueue } from './read-only.ts'
 import type { HardState, ReadState, Role, SoftState } from './ready.ts'
 import type { RaftEventData } from './trace-events.ts'
 import type { Members } from './tracker.ts'
 
-/** State of one node. Its owner may read it; only the functions of this folder change it. */
+/** The state of one node. The application may read it; only this folder changes it. */
 export interface Raft {
   readonly config: RaftConfig
   readonly context: RaftContext
   readonly id: number
   term: number
-  /** 0: no vote in this term. */
+  /** The candidate that this node voted for in the current term, or 0. */
   vote: number
   role: Role
-  /** 0: unknown. */
+  /** 0 if no leader is known. */
   leader: number
   readonly log: RaftLog
+  readonly applyCursor: ApplyCursor
   members: Members
-  /** Votes of the present campaign: the first answer of each. */
-  votes: Map<number, boolean>
-  /** Ticks since the last sign of a leader, or of the last check of an active quorum. */
+  /** Each node's first response in the current round of voting; true if it granted its vote. */
+  readonly votes: Map<number, boolean>
+  /** Ticks since the leader was last heard from or, on the leader, since the last quorum check. */
   electionElapsed: number
   heartbeatElapsed: number
-  /** Randomised, in ticks. */
+  /** The randomized election timeout, in ticks. */
   electionTimeout: number
-  /** Whom leadership is handed to; 0: nobody. */
+  /** The target of the leadership transfer in progress, or 0. */
   transferTarget: number
-  /** Index of the last change of the configuration that may not be applied yet. */
+  /** No configuration change is accepted until the leader has applied this index. */
   pendingConfIndex: number
-  /** Payload bytes of what this leader has appended and not seen applied; an estimate. */
+  /** An estimate of the payload bytes that this leader has appended but not yet applied. */
   uncommittedSize: number
-  reads: Reads
-  /** For the next `Ready`. */
+  reads: ReadQueue
+  /** Confirmed reads, for the next `Ready`. */
   readStates: ReadState[]
+  /** Messages for the next `Ready` that may be sent before its writes are durable. */
   outbox: Message[]
-  /** Leave only after everything so far is durable. */
+  /** Messages for the next `Ready` that must wait until its writes are durable. */
   afterDurable: Message[]
-  /** What `advance` steps. */
-  onAdvance: Message[]
-  /** As the owner was told last. */
-  toldSoft: SoftState
-  toldHard: HardState
+  /** Set between `ready` and `advance` if `advance` has anything to do. */
+  outstanding: OutstandingReady | undefined
+  /** The states in the latest `Ready` that carried one. */
+  reportedSoftState: SoftState
+  reportedHardState: HardState
 }
 
-/** The state as storage keeps it. */
+/** The parts of a synchronous `Ready` that take effect when the application calls `advance`. */
+export interface OutstandingReady {
+  /** The node's vote for itself and its acknowledgements of its own entries. */
+  readonly selfAddressed: readonly Message[]
+  readonly receipt: WriteReceipt | undefined
+  readonly committedEntries: readonly Entry[]
+}
+
 export function hardStateOf(raft: Raft): HardState {
   return { term: raft.term, vote: raft.vote, commit: raft.log.committed }
 }
 
-/** Tells the observer, if there is one, what happens at a node. */
-export function tell({ id, term, context }: Raft, happening: RaftEventData): void {
-  context.observe?.({ node: id, term, ...happening })
+export function emit({ id, term, context }: Raft, data: RaftEventData): void {
+  context.observe?.({ node: id, term, ...data })
 }

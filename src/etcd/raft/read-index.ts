@@ -1,99 +1,84 @@
 import { termAt } from './log/log.ts'
 import type { Message } from './message.ts'
-import type { Progress } from './progress.ts'
-import { majorityIndex } from './quorum.ts'
-import type { Raft } from './raft.ts'
-import { confirmToken, countOf, tokenOf } from './read-only.ts'
-import { broadcastHeartbeats, sendHeartbeats } from './replicate.ts'
+import { hasQuorum } from './quorum.ts'
+import { emit, type Raft } from './raft.ts'
+import { addConfirmation, nextSequenceContext, type PendingRead } from './read-only.ts'
+import { broadcastHeartbeats } from './replicate.ts'
 import { send } from './send.ts'
 
 /**
- * A leader takes in a read.
+ * Handles a ReadIndex request on the leader. The result is the current commit index, released once
+ * a round of heartbeats has shown that no newer leader exists.
  *
- * Source: etcd-io/raft, raft.go, stepLeader, MsgReadIndex.
+ * Source: Raft thesis, section 6.4.
  */
-export function takeRead(raft: Raft, request: Message): void {
+export function handleReadIndex(raft: Raft, request: Message): void {
   const { incoming, outgoing } = raft.members
-  const isAlone = incoming.length === 1 && outgoing.length === 0
-  if (isAlone) answerRead(raft, request, raft.log.committed)
-  else if (mayRead(raft)) serveRead(raft, request)
-  else raft.reads.beforeCommit.push(request)
+  const isSingleVoter = incoming.length === 1 && outgoing.length === 0
+  if (isSingleVoter) respond(raft, request, raft.log.committed)
+  else if (knowsCommitIndex(raft)) startRead(raft, request)
+  else raft.reads.deferred.push(request)
 }
 
-/** A leader knows what is committed once it has committed something of its own term. */
-function mayRead({ log, config, term }: Raft): boolean {
-  return config.rules.mayRead(termAt(log, log.committed), term)
+/** A new leader's commit index may lag until it has committed an entry of its own term. */
+function knowsCommitIndex({ log, config, term }: Raft): boolean {
+  return config.hooks.mayRead(termAt(log, log.committed), term)
 }
 
-function serveRead(raft: Raft, request: Message): void {
+export function startDeferredReads(raft: Raft): void {
+  const { deferred } = raft.reads
+  if (deferred.length === 0 || !knowsCommitIndex(raft)) return
+  for (const request of deferred.splice(0)) startRead(raft, request)
+}
+
+function startRead(raft: Raft, request: Message): void {
   const { reads, log, config } = raft
   if (config.readOnly === 'lease-based') {
-    answerRead(raft, request, log.committed)
+    respond(raft, request, log.committed)
     return
   }
-  const read = { request, index: log.committed, confirmedBy: [] }
-  if (config.rules.reads === 'by-token') {
-    const token = tokenOf(request)
-    // Who asks again keeps the place and the index of the first time.
-    if (confirmToken(reads, token, raft.id) < 0) {
-      reads.waiting.push({ ...read, confirmedBy: [raft.id] })
-    }
-    sendHeartbeats(raft, token)
-    return
+  const usesToken = config.version.readContext === 'token'
+  const context = usesToken ? tokenOf(request) : nextSequenceContext(reads)
+  // A retry with the same token keeps the position and index of the original request.
+  const isRetry = usesToken && reads.pending.some((read) => read.context === context)
+  if (!isRetry) {
+    reads.pending.push({ request, index: log.committed, context, confirmedBy: [raft.id] })
   }
-  reads.waiting.push(read)
-  reads.acknowledged.set(raft.id, reads.confirmed + reads.waiting.length)
-  broadcastHeartbeats(raft)
+  broadcastHeartbeats(raft, context)
 }
 
-/** Serves what came before the first commit of the term, if that has come. */
-export function releaseWaitingReads(raft: Raft): void {
-  const { beforeCommit } = raft.reads
-  if (beforeCommit.length === 0 || !mayRead(raft)) return
-  for (const request of beforeCommit.splice(0)) serveRead(raft, request)
-}
-
-/** A peer has answered a heartbeat that carried the number or the token of a read. */
-export function takeReadAcknowledgement(raft: Raft, peer: Progress, context: string): void {
-  const { reads, config } = raft
-  if (config.readOnly !== 'safe') return
-  const confirm = config.rules.reads === 'by-token' ? confirmByToken : confirmByNumber
-  for (const { request, index } of reads.waiting.splice(0, confirm(raft, peer, context))) {
-    answerRead(raft, request, index)
+/** Counts a heartbeat response. A read that reaches a quorum is released with all older ones. */
+export function confirmReads(raft: Raft, from: number, context: string): void {
+  const { reads, members, config } = raft
+  const isConfirmed = (read: PendingRead | undefined) =>
+    read !== undefined &&
+    hasQuorum(members, config.hooks, ({ id }) => read.confirmedBy.includes(id))
+  const position = reads.pending.findIndex((read) => read.context === context)
+  let count = 0
+  if (config.version.readContext === 'token') {
+    if (position === -1) return
+    addConfirmation(reads, position, from)
+    if (isConfirmed(reads.pending[position])) count = position + 1
+  } else {
+    for (let older = 0; older <= position; older += 1) addConfirmation(reads, older, from)
+    while (isConfirmed(reads.pending[count])) count += 1
   }
+  for (const { request, index } of reads.pending.splice(0, count)) respond(raft, request, index)
 }
 
-/** How many reads, from the first on, a quorum has confirmed now. */
-function confirmByNumber(raft: Raft, peer: Progress, context: string): number {
-  const { reads } = raft
-  const acknowledgedBy = ({ id }: Progress) => reads.acknowledged.get(id) ?? 0
-  reads.acknowledged.set(peer.id, Math.max(acknowledgedBy(peer), countOf(context)))
-  const agreed = agreedBy(raft, acknowledgedBy)
-  const count = Math.min(reads.waiting.length, Math.max(0, agreed - reads.confirmed))
-  reads.confirmed += count
-  return count
-}
-
-/** The same: whoever confirms a read confirms for all before it, if a quorum does so for this very one. */
-function confirmByToken(raft: Raft, peer: Progress, token: string): number {
-  const position = confirmToken(raft.reads, token, peer.id)
-  const confirmedBy = raft.reads.waiting[position]?.confirmedBy ?? []
-  return agreedBy(raft, ({ id }) => (confirmedBy.includes(id) ? position + 1 : 0))
-}
-
-/** The highest count that a quorum has reached. */
-function agreedBy({ members, config }: Raft, countOfPeer: (peer: Progress) => number): number {
-  const halves = [members.incoming, members.outgoing].map((voters) =>
-    majorityIndex(voters.map(countOfPeer), config.rules),
-  )
-  return Math.min(...halves)
-}
-
-function answerRead(raft: Raft, request: Message, index: number): void {
+function respond(raft: Raft, request: Message, index: number): void {
   const { from, entries } = request
-  if (from !== 0 && from !== raft.id) {
-    send(raft, { kind: 'read-index-resp', to: from, index, entries })
-    return
-  }
-  raft.readStates.push({ index, token: tokenOf(request) })
+  if (from === 0 || from === raft.id) raft.readStates.push({ index, token: tokenOf(request) })
+  else send(raft, { kind: 'read-index-resp', to: from, index, entries })
+}
+
+/** Handles the leader's response to a ReadIndex request that this follower forwarded. */
+export function handleReadIndexResponse(raft: Raft, response: Message): void {
+  const { from, index, entries } = response
+  if (entries.length === 1) raft.readStates.push({ index, token: tokenOf(response) })
+  else emit(raft, { kind: 'read-answer-malformed', from, count: entries.length })
+}
+
+function tokenOf({ entries }: Message): string {
+  return entries[0]?.data ?? ''
 }

@@ -1,88 +1,49 @@
 import type { Message } from './message.ts'
-import type { RaftRules } from './rules.ts'
 
-/** A read that waits until a quorum has confirmed that its leader still leads. */
-interface WaitingRead {
+/** A ReadIndex request that waits for a quorum to confirm that the leader is still in office. */
+export interface PendingRead {
   readonly request: Message
-  /** Commit index when it came. */
+  /** The commit index when the read was queued. */
   readonly index: number
-  /** By token: who has confirmed it, by ascending id. Empty for numbered reads. */
+  /** Identifies the read in heartbeats and their responses. */
+  readonly context: string
+  /** The IDs of the nodes that have confirmed the read, sorted. */
   readonly confirmedBy: readonly number[]
 }
 
-/**
- * Linearizable reads of a leader.
- *
- * Numbered reads count from 1 as they come in a term. Every heartbeat carries the number of the last read
- * that is not confirmed; its answer acknowledges all up to it. By token, heartbeats carry what the caller
- * has named the read, and an answer acknowledges this one alone.
- *
- * Source: etcd-io/raft, read_only.go; the same in etcd v3.4.23.
- */
-export interface Reads {
-  /** Not confirmed yet, in order. */
-  readonly waiting: WaitingRead[]
-  /** How many reads were confirmed in this term. */
-  confirmed: number
-  /** By peer: the number up to which it has acknowledged. */
-  readonly acknowledged: Map<number, number>
-  /** Came before the first commit of the term; survive a change of the term. */
-  readonly beforeCommit: Message[]
+/** A leader's ReadIndex requests, oldest first. */
+export interface ReadQueue {
+  readonly pending: PendingRead[]
+  /** The last sequence number assigned to a read in this term. */
+  sequence: number
+  /** Requests that arrived before the leader had committed an entry of its own term. */
+  readonly deferred: Message[]
 }
 
-/** Reads of a new leadership: none. */
-export function createReads(): Reads {
-  return { waiting: [], confirmed: 0, acknowledged: new Map(), beforeCommit: [] }
+export function createReadQueue(deferred: Message[] = []): ReadQueue {
+  return { pending: [], sequence: 0, deferred }
 }
 
-/** A copy that goes on by itself; requests are shared. */
-export function cloneReads(reads: Reads): Reads {
-  return {
-    waiting: [...reads.waiting],
-    confirmed: reads.confirmed,
-    acknowledged: new Map(reads.acknowledged),
-    beforeCommit: [...reads.beforeCommit],
-  }
+export function cloneReadQueue({ pending, sequence, deferred }: ReadQueue): ReadQueue {
+  return { pending: [...pending], sequence, deferred: [...deferred] }
 }
 
-/** What heartbeats carry: a token, or eight bytes, little endian; empty when no read waits. */
-export function unconfirmedContext({ waiting, confirmed }: Reads, way: RaftRules['reads']): string {
-  if (waiting.length === 0) return ''
-  if (way === 'numbered') return contextOf(confirmed + waiting.length)
-  return tokenOf(waiting[waiting.length - 1]?.request)
+/** Returns the context for periodic heartbeats: the newest pending read's, or an empty string. */
+export function latestReadContext({ pending }: ReadQueue): string {
+  return pending.length === 0 ? '' : (pending.at(-1)?.context ?? '')
 }
 
-/** What the caller has named a read. */
-export function tokenOf(request: Message | undefined): string {
-  return request?.entries[0]?.data ?? ''
+/** Assigns the next sequence number and encodes it as eight little-endian bytes. */
+export function nextSequenceContext(queue: ReadQueue): string {
+  queue.sequence += 1
+  const { sequence } = queue
+  const bytes = Array.from({ length: 8 }, (_, byte) => Math.floor(sequence / 256 ** byte) % 256)
+  return String.fromCharCode(...bytes)
 }
 
-/** Notes that a node confirms a token; gives the place of its read, -1 if none of that name waits. */
-export function confirmToken({ waiting }: Reads, token: string, by: number): number {
-  const position = waiting.findIndex(({ request }) => tokenOf(request) === token)
-  const read = waiting[position]
-  if (read !== undefined && !read.confirmedBy.includes(by)) {
-    const confirmedBy = [...read.confirmedBy, by].sort((one, other) => one - other)
-    waiting[position] = { ...read, confirmedBy }
-  }
-  return position
-}
-
-function contextOf(count: number): string {
-  let text = ''
-  let rest = count
-  for (let byte = 0; byte < 8; byte += 1) {
-    text += String.fromCharCode(rest % 256)
-    rest = Math.floor(rest / 256)
-  }
-  return text
-}
-
-/** The number in what a heartbeat carried. */
-export function countOf(context: string): number {
-  let count = 0
-  for (let byte = context.length - 1; byte >= 0; byte -= 1) {
-    count = count * 256 + context.charCodeAt(byte)
-  }
-  return count
+/** Adds `node` to the confirmations of the pending read at `position`, if there is one. */
+export function addConfirmation({ pending }: ReadQueue, position: number, node: number): void {
+  const read = pending[position]
+  if (read === undefined || read.confirmedBy.includes(node)) return
+  pending[position] = { ...read, confirmedBy: [...read.confirmedBy, node].sort((a, b) => a - b) }
 }

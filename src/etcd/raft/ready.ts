@@ -3,16 +3,16 @@ import type { Message, Snapshot } from './message.ts'
 
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader'
 
-/** What must survive a crash besides the log. All zero: nothing yet. */
+/** The state that must survive a crash, besides the log. All zero on a new node. */
 export interface HardState {
   readonly term: number
-  /** 0: no vote in this term. */
+  /** The candidate that the node voted for in `term`, or 0. */
   readonly vote: number
   readonly commit: number
 }
 
 export interface SoftState {
-  /** 0: unknown. */
+  /** 0 if no leader is known. */
   readonly leader: number
   readonly role: Role
 }
@@ -20,17 +20,18 @@ export interface SoftState {
 /** A read that may be served once the application has applied `index`. */
 export interface ReadState {
   readonly index: number
-  /** The caller's token, one char per byte. */
+  /** The token passed to `readIndex`, one character per byte. */
   readonly token: string
 }
 
 export const NO_READ_STATES: readonly ReadState[] = []
 
 /**
- * What the owner must do next, in this order: write `hardState`, `entries` and `snapshot` (synced if
- * `mustSync`), send `messages`, apply `snapshot` and `committedEntries`; then `advance`.
+ * A batch of work for the application. In this order, it writes `hardState`, `entries` and
+ * `snapshot` (with fsync if `mustSync`), sends `messages`, applies `snapshot` and
+ * `committedEntries`, and calls `advance`.
  *
- * In asynchronous mode all work is in `messages`, and `advance` is not called.
+ * With `asyncStorageWrites`, all the work is in `messages` and `advance` is not called.
  */
 export interface Ready {
   /** Undefined when unchanged. */
@@ -45,5 +46,5 @@ export interface Ready {
   readonly mustSync: boolean
 }
 
-/** Why a call was refused; nothing changed then. */
+/** etcd-io/raft's ErrProposalDropped, ErrStepLocalMsg and ErrStepPeerNotFound. */
 export type StepError = 'proposal-dropped' | 'local-message' | 'peer-not-found'

@@ -1,80 +1,101 @@
 import { assert } from '../../base/assert.ts'
-import { NO_ENTRIES } from './log/entry.ts'
+import { type Entry, NO_ENTRIES } from './log/entry.ts'
 import { payloadSizeOf } from './log/entry-size.ts'
-import { claimedTermAt, entriesFrom, firstIndex } from './log/log.ts'
-import { becomeSnapshot, isPaused, isWindowFull, noteSent, type Progress } from './progress.ts'
-import { type Raft, tell } from './raft.ts'
-import { unconfirmedContext } from './read-only.ts'
+import { firstIndex, raiseCommit, readBatch, termAt } from './log/log.ts'
+import { type Progress, recordAppend, recordSnapshot, sendAllowance } from './progress.ts'
+import { quorumIndex } from './quorum.ts'
+import { emit, type Raft } from './raft.ts'
+import { latestReadContext } from './read-only.ts'
 import { draft, post, send } from './send.ts'
 
-/** Sends everybody what it lacks, or an empty append that tells the commit index. */
+/**
+ * Commits the highest entry that a quorum has acknowledged, if it is of the current term. Returns
+ * true if the commit index moved.
+ *
+ * Source: Raft paper, section 5.4.2.
+ */
+export function advanceCommit({ log, members, config, term }: Raft): boolean {
+  const index = quorumIndex(members, config.hooks, log.committed)
+  if (index === log.committed || index === Number.POSITIVE_INFINITY) return false
+  if (!config.hooks.mayCommit(termAt(log, index), term)) return false
+  raiseCommit(log, index)
+  return true
+}
+
 export function broadcastAppends(raft: Raft): void {
-  for (const peer of raft.members.all) {
-    if (peer.id !== raft.id) maybeSendAppend(raft, peer, true)
-  }
+  for (const peer of raft.members.all) if (peer.id !== raft.id) sendUpdate(raft, peer)
 }
 
 /**
- * Sends a peer what it lacks as far as its progress allows; a snapshot if the log does not reach back.
- *
- * @param evenIfEmpty Whether to send an append without entries when there is nothing new.
- * @returns Whether anything was sent.
- *
- * Source: etcd-io/raft, raft.go, maybeSendAppend.
+ * Sends a follower one message if flow control permits: its next entries, a snapshot if those have
+ * been compacted, or else an empty append, which carries the commit index and probes its log.
  */
-export function maybeSendAppend(raft: Raft, peer: Progress, evenIfEmpty: boolean): boolean {
-  const { log, config } = raft
-  const { fullWindow, isTermKnownEverywhere } = config.rules
-  if (isPaused(peer, fullWindow)) return false
-  const index = peer.next - 1
-  const logTerm = claimedTermAt(log, index)
-  if (logTerm < 0) return maybeSendSnapshot(raft, peer)
-  const isHeld = peer.state === 'replicate' && isWindowFull(peer)
-  const entries = isHeld ? NO_ENTRIES : entriesFrom(log, peer.next)
-  if (entries === undefined) {
-    return (evenIfEmpty || !isTermKnownEverywhere) && maybeSendSnapshot(raft, peer)
-  }
-  if (entries.length === 0 && !evenIfEmpty) return false
+export function sendUpdate(raft: Raft, peer: Progress): void {
+  const payload = nextPayload(raft, peer)
+  if (payload === 'compacted') sendSnapshot(raft, peer)
+  else if (payload !== 'paused') sendAppend(raft, peer, payload)
+}
+
+/** Sends a follower its next entries, if there are any. Returns true if it sent an append. */
+export function sendNewEntries(raft: Raft, peer: Progress): boolean {
+  const payload = nextPayload(raft, peer)
+  // etcd 3.4 does not notice compaction here: to it, the follower merely has no entries to receive.
+  if (payload === 'compacted' && !raft.config.version.missingTermIsZero) sendSnapshot(raft, peer)
+  if (typeof payload === 'string' || payload.length === 0) return false
+  sendAppend(raft, peer, payload)
+  return true
+}
+
+/** Returns the entries for the next append to a follower, or the reason why there is no append. */
+function nextPayload(
+  { log, config }: Raft,
+  peer: Progress,
+): readonly Entry[] | 'paused' | 'compacted' {
+  const allowance = sendAllowance(peer)
+  if (allowance === 'none') return 'paused'
+  if (!config.version.missingTermIsZero && termAt(log, peer.next - 1) < 0) return 'compacted'
+  if (allowance === 'empty') return NO_ENTRIES
+  return readBatch(log, peer.next, config.maxSizePerMessage) ?? 'compacted'
+}
+
+function sendAppend(raft: Raft, peer: Progress, entries: readonly Entry[]): void {
+  const { log } = raft
   const append = draft(raft, 'app', peer.id)
-  append.index = index
-  append.logTerm = logTerm
+  append.index = peer.next - 1
+  append.logTerm = Math.max(0, termAt(log, append.index))
   append.entries = entries
   append.commit = log.committed
   post(raft, append)
-  noteSent(peer, entries.length, payloadSizeOf(entries))
-  peer.sentCommit = log.committed
-  return true
+  recordAppend(peer, entries.length, payloadSizeOf(entries), log.committed)
 }
 
-function maybeSendSnapshot(raft: Raft, progress: Progress): boolean {
+function sendSnapshot(raft: Raft, progress: Progress): void {
   const { log, config } = raft
-  const { id: peer, isRecentlyActive } = progress
-  const isHeldBack = !config.rules.maySendSnapshot(isRecentlyActive)
-  const snapshot = isHeldBack ? undefined : (log.unstable.snapshot ?? log.storage.snapshot())
+  const peer = progress.id
+  const isAllowed = config.hooks.maySendSnapshot(progress.isRecentlyActive)
+  const snapshot = isAllowed ? (log.pendingSnapshot ?? log.storage.snapshot()) : undefined
   if (snapshot === undefined) {
-    tell(raft, { kind: isHeldBack ? 'snapshot-held-back' : 'snapshot-unavailable', peer })
-    return false
+    emit(raft, { kind: isAllowed ? 'snapshot-unavailable' : 'snapshot-held-back', peer })
+    return
   }
   assert(snapshot.index > 0, 'an empty snapshot is never sent')
-  const reach = { firstIndex: firstIndex(log), commit: log.committed }
-  tell(raft, { kind: 'snapshot-sent', peer, progress, ...reach, snapshot })
-  becomeSnapshot(progress, snapshot.index)
-  tell(raft, { kind: 'snapshot-paused', peer, progress })
+  const range = { firstIndex: firstIndex(log), commit: log.committed }
+  emit(raft, { kind: 'snapshot-sent', peer, progress, ...range, snapshot })
   send(raft, { kind: 'snap', to: peer, snapshot })
-  return true
+  recordSnapshot(progress, snapshot.index)
+  emit(raft, { kind: 'snapshot-paused', peer, progress })
 }
 
-/** Heartbeats to everybody, learners and paused peers included. */
-export function broadcastHeartbeats(raft: Raft): void {
-  sendHeartbeats(raft, unconfirmedContext(raft.reads, raft.config.rules.reads))
-}
-
-/** The same; their answers bring the context back. */
-export function sendHeartbeats(raft: Raft, context: string): void {
+/**
+ * Sends a heartbeat to every other member, regardless of flow control.
+ *
+ * @param context - Identifies the read that the responses will confirm.
+ */
+export function broadcastHeartbeats(raft: Raft, context = latestReadContext(raft.reads)): void {
   for (const peer of raft.members.all) {
     if (peer.id === raft.id) continue
     const heartbeat = draft(raft, 'heartbeat', peer.id)
-    // A peer may not have what is committed: it is told of what it surely has.
+    // A heartbeat has no consistency check, so it may commit only entries known to match.
     heartbeat.commit = Math.min(peer.match, raft.log.committed)
     heartbeat.context = context
     post(raft, heartbeat)

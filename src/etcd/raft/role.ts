@@ -1,49 +1,45 @@
-import { assert } from '../../base/assert.ts'
 import { lastIndex } from './log/log.ts'
-import { resetProgress } from './progress.ts'
-import { type Raft, tell } from './raft.ts'
-import { createReads } from './read-only.ts'
+import { recordRoleChange } from './progress.ts'
+import { emit, type Raft } from './raft.ts'
+import { createReadQueue } from './read-only.ts'
+import type { Role } from './ready.ts'
 
-/** Begins a term anew: no leader, no votes, nothing known of the peers, a new election timeout. */
-export function resetTo(raft: Raft, term: number): void {
+/**
+ * Switches to a role in the given term, and discards the state that belonged to the previous role.
+ *
+ * @param leader - 0 if no leader is known.
+ */
+export function changeRole(raft: Raft, role: Role, term: number, leader: number): void {
   if (raft.term !== term) raft.vote = 0
   raft.term = term
-  raft.leader = 0
+  raft.role = role
+  raft.leader = leader
+  raft.votes.clear()
+  // A pre-vote has no effect on the cluster, so it does not restart the timers either.
+  if (role === 'pre-candidate') return
+  restartTimers(raft)
+  discardLeaderState(raft)
+}
+
+export function becomeFollower(raft: Raft, term: number, leader: number): void {
+  changeRole(raft, 'follower', term, leader)
+  emit(raft, { kind: 'became-follower' })
+}
+
+function restartTimers(raft: Raft): void {
   raft.electionElapsed = 0
   raft.heartbeatElapsed = 0
   raft.electionTimeout = raft.context.drawElectionTimeout(raft.config.electionTicks)
-  raft.transferTarget = 0
-  raft.votes.clear()
+}
+
+function discardLeaderState(raft: Raft): void {
   const last = lastIndex(raft.log)
-  for (const progress of raft.members.all) resetProgress(progress, last, progress.id === raft.id)
+  for (const peer of raft.members.all) {
+    recordRoleChange(peer, peer.id === raft.id ? last : 0, last + 1)
+  }
+  raft.transferTarget = 0
   raft.pendingConfIndex = 0
   raft.uncommittedSize = 0
-  // Who asked in the old term asks again; who came before its first commit is served in the new one.
-  raft.reads = { ...createReads(), beforeCommit: raft.reads.beforeCommit }
-}
-
-/** @param leader 0 when it is not known. */
-export function becomeFollower(raft: Raft, term: number, leader: number): void {
-  resetTo(raft, term)
-  raft.role = 'follower'
-  raft.leader = leader
-  tell(raft, { kind: 'became-follower' })
-}
-
-/** Term, vote and timers stay: nobody but the node itself knows of it yet. */
-export function becomePreCandidate(raft: Raft): void {
-  assert(raft.role !== 'leader', 'a leader does not campaign')
-  raft.votes.clear()
-  raft.leader = 0
-  raft.role = 'pre-candidate'
-  tell(raft, { kind: 'became-pre-candidate' })
-}
-
-/** Begins a new term with a vote for itself. */
-export function becomeCandidate(raft: Raft): void {
-  assert(raft.role !== 'leader', 'a leader does not campaign')
-  resetTo(raft, raft.term + 1)
-  raft.vote = raft.id
-  raft.role = 'candidate'
-  tell(raft, { kind: 'became-candidate' })
+  // Deferred reads have no index yet, so a later term can still serve them. Clients retry the rest.
+  raft.reads = createReadQueue(raft.reads.deferred)
 }

@@ -1,180 +1,164 @@
-import { answerVote, checkQuorum, hup, ignoresVote, judgeVote, takeVote } from './election.ts'
-import { takeAppend, takeHeartbeat, takeSnapshot } from './follower.ts'
 import {
-  takeAppendResponse,
-  takeHeartbeatResponse,
-  takeSnapshotStatus,
-  takeUnreachable,
-} from './leader-responses.ts'
-import { takeStorageAppend, takeStorageApply, takeStoredSnapshot } from './log/storage-responses.ts'
+  handleForgetLeader,
+  handleVoteRequest,
+  handleVoteResponse,
+  ignoreVoteInLease,
+  respondToVote,
+  startElection,
+} from './election.ts'
+import { handleLeaderMessage } from './follower.ts'
+import { handleAck, handleHeartbeatResponse, handleRejection } from './leader-responses.ts'
 import { draftMessage, type Message, type MessageKind } from './message.ts'
+import type { Progress } from './progress.ts'
 import { proposeAsLeader } from './propose.ts'
-import { type Raft, tell } from './raft.ts'
-import { takeRead } from './read-index.ts'
+import { emit, type Raft } from './raft.ts'
+import { handleReadIndex, handleReadIndexResponse } from './read-index.ts'
 import type { StepError } from './ready.ts'
-import { broadcastHeartbeats } from './replicate.ts'
 import { becomeFollower } from './role.ts'
 import { acknowledge, post } from './send.ts'
+import { handleApplied, handleWritten } from './storage-responses.ts'
 import { findMember } from './tracker.ts'
-import { beginTransfer } from './transfer.ts'
+import { handleTransferRequest } from './transfer.ts'
 
-type Handler = (raft: Raft, message: Message) => void
-type Handlers = { readonly [Kind in MessageKind]?: Handler }
-
-/** What all roles do alike. */
-const EVERYBODY: Handlers = {
-  hup: (raft) => hup(raft, false),
-  vote: judgeVote,
-  'pre-vote': judgeVote,
-  'storage-append-resp': takeStorageAppend,
-  'storage-apply-resp': takeStorageApply,
-}
-
-const FOLLOWER: Handlers = {
-  ...EVERYBODY,
-  'transfer-leader': forward,
-  'read-index': forward,
-  'forget-leader': forgetLeader,
-  'timeout-now': (raft, { from }) => {
-    tell(raft, { kind: 'timeout-now-received', from })
-    hup(raft, true)
-  },
-  'read-index-resp': takeReadAnswer,
-}
-
-const CANDIDATE: Handlers = {
-  ...EVERYBODY,
-  'vote-resp': takeVote,
-  'pre-vote-resp': takeVote,
-  'timeout-now': (raft, { from }) =>
-    tell(raft, { kind: 'timeout-now-ignored', role: raft.role, from }),
-}
-
-const LEADER: Handlers = {
-  ...EVERYBODY,
-  beat: broadcastHeartbeats,
-  'check-quorum': checkQuorum,
-  'read-index': takeRead,
-  'forget-leader': () => {},
-}
-
-/**
- * Handles one message: terms first, then what the role does with it.
- *
- * Source: etcd-io/raft, raft.go, Step.
- */
-export function stepRaft(raft: Raft, message: Message): StepError | undefined {
-  const { kind, term } = message
-  if (term > raft.term) {
-    if (!takeHigherTerm(raft, message)) return undefined
-  } else if (term < raft.term && term !== 0) {
-    takeLowerTerm(raft, message)
-    return undefined
+/** Handles one message. A message that does not apply to the node's role is dropped. */
+export function dispatch(raft: Raft, message: Message): StepError | undefined {
+  const { kind, term, from } = message
+  if (term !== raft.term && term !== 0 && !reconcileTerm(raft, message)) return undefined
+  const { role } = raft
+  switch (kind) {
+    case 'app':
+    case 'heartbeat':
+    case 'snap':
+      if (role !== 'leader') handleLeaderMessage(raft, message)
+      break
+    case 'app-resp': {
+      const peer = trackedPeer(raft, from)
+      if (peer === undefined) break
+      if (message.isRejected) handleRejection(raft, peer, message)
+      else handleAck(raft, peer, message.index)
+      break
+    }
+    case 'heartbeat-resp': {
+      const peer = trackedPeer(raft, from)
+      if (peer !== undefined) handleHeartbeatResponse(raft, peer, message)
+      break
+    }
+    case 'prop':
+      if (role === 'leader') return proposeAsLeader(raft, message.entries)
+      return forwardProposal(raft, message)
+    case 'vote':
+    case 'pre-vote':
+      handleVoteRequest(raft, message)
+      break
+    case 'vote-resp':
+    case 'pre-vote-resp':
+      handleVoteResponse(raft, message)
+      break
+    case 'read-index':
+      if (role === 'leader') handleReadIndex(raft, message)
+      else if (role === 'follower') forward(raft, message, 'read')
+      break
+    case 'read-index-resp':
+      if (role === 'follower') handleReadIndexResponse(raft, message)
+      break
+    case 'transfer-leader': {
+      const target = trackedPeer(raft, from)
+      if (target !== undefined) handleTransferRequest(raft, target)
+      else if (role === 'follower') forward(raft, message, 'transfer')
+      break
+    }
+    case 'timeout-now':
+      if (role === 'follower') {
+        emit(raft, { kind: 'timeout-now-received', from })
+        startElection(raft, true)
+      } else if (role !== 'leader') emit(raft, { kind: 'timeout-now-ignored', role, from })
+      break
+    case 'forget-leader':
+      if (role === 'follower') handleForgetLeader(raft)
+      break
+    case 'storage-append-resp':
+      handleWritten(raft, message)
+      break
+    case 'storage-apply-resp':
+      handleApplied(raft, message.entries)
+      break
   }
-  if (kind === 'prop') return takeProposal(raft, message)
-  if (raft.role === 'leader') stepLeader(raft, message)
-  else stepOther(raft, message)
+  // The leader reports any stray message from outside the configuration.
+  if (role === 'leader' && isMeantForNonLeader(kind)) trackedPeer(raft, from)
   return undefined
 }
 
-/** What is frequent is told apart without a look into a table, which would take a tenth of all time. */
-function stepLeader(raft: Raft, message: Message): void {
-  const { kind, from } = message
-  const peer = findMember(raft.members, from)
-  const handle = kind === 'app-resp' || kind === 'heartbeat-resp' ? undefined : LEADER[kind]
-  if (handle !== undefined) handle(raft, message)
-  else if (peer === undefined) tell(raft, { kind: 'no-progress', peer: from })
-  else if (kind === 'app-resp') takeAppendResponse(raft, peer, message)
-  else if (kind === 'heartbeat-resp') takeHeartbeatResponse(raft, peer, message)
-  else if (kind === 'snap-status') takeSnapshotStatus(raft, peer, message)
-  else if (kind === 'unreachable') takeUnreachable(raft, peer)
-  else if (kind === 'transfer-leader') beginTransfer(raft, peer)
+/** Returns a member's progress if this node is the leader. Emits an event if it is no member. */
+export function trackedPeer(raft: Raft, id: number): Progress | undefined {
+  if (raft.role !== 'leader') return undefined
+  const peer = findMember(raft.members, id)
+  if (peer === undefined) emit(raft, { kind: 'no-progress', peer: id })
+  return peer
 }
 
-function stepOther(raft: Raft, message: Message): void {
-  const { kind, from, term } = message
-  if (!isFromLeader(kind)) {
-    const handlers = raft.role === 'follower' ? FOLLOWER : CANDIDATE
-    handlers[kind]?.(raft, message)
-    return
-  }
-  // Somebody else has won this term.
-  if (raft.role !== 'follower') becomeFollower(raft, term, from)
-  raft.electionElapsed = 0
-  raft.leader = from
-  if (kind === 'app') takeAppend(raft, message)
-  else if (kind === 'heartbeat') takeHeartbeat(raft, message)
-  else takeSnapshot(raft, message)
-}
-
-/** Whether only the leader of a term sends such messages. */
-function isFromLeader(kind: MessageKind): boolean {
+function isSentByLeader(kind: MessageKind): boolean {
   return kind === 'app' || kind === 'heartbeat' || kind === 'snap'
 }
 
-/** False when the message is not to be handled at all. */
-function takeHigherTerm(raft: Raft, message: Message): boolean {
+function isMeantForNonLeader(kind: MessageKind): boolean {
+  const isVoteResponse = kind === 'vote-resp' || kind === 'pre-vote-resp'
+  return (
+    isSentByLeader(kind) || isVoteResponse || kind === 'timeout-now' || kind === 'read-index-resp'
+  )
+}
+
+/**
+ * Deals with a message of another term: follows a newer term, or rejects an older one. Returns true
+ * if the message should still be handled.
+ *
+ * Source: Raft paper, section 5.1; Raft thesis, sections 4.2.3 and 9.6.
+ */
+function reconcileTerm(raft: Raft, message: Message): boolean {
   const { kind, from, term } = message
-  if ((kind === 'vote' || kind === 'pre-vote') && ignoresVote(raft, message)) return false
-  // Pre-votes are about a term that may never begin.
-  if (kind === 'pre-vote' || (kind === 'pre-vote-resp' && !message.isRejected)) return true
-  tell(raft, { kind: 'higher-term', message })
-  becomeFollower(raft, term, isFromLeader(kind) ? from : 0)
+  if (term < raft.term) {
+    // A write receipt is partly valid in later terms, so its handler compares the terms itself.
+    if (kind === 'storage-append-resp') return true
+    rejectOldTerm(raft, message)
+    return false
+  }
+  if ((kind === 'vote' || kind === 'pre-vote') && ignoreVoteInLease(raft, message)) return false
+  // A pre-vote request and its grant carry a term that has not started and may never start.
+  const isHypothetical = kind === 'pre-vote' || (kind === 'pre-vote-resp' && !message.isRejected)
+  if (!isHypothetical) {
+    emit(raft, { kind: 'higher-term', message })
+    becomeFollower(raft, term, isSentByLeader(kind) ? from : 0)
+  }
   return true
 }
 
-function takeLowerTerm(raft: Raft, message: Message): void {
+function rejectOldTerm(raft: Raft, message: Message): void {
   const { kind, from } = message
-  const { checkQuorum: checks, preVote, rules } = raft.config
-  if (!rules.answersOldTerms) tell(raft, { kind: 'lower-term-ignored', message })
-  else if ((checks || preVote) && (kind === 'app' || kind === 'heartbeat')) {
-    // A leader of an old term would never hear of the new one otherwise: votes of its peers may be
-    // ignored by everybody who still trusts it.
-    acknowledge(raft, from, 0)
-  } else if (kind === 'pre-vote') answerVote(raft, message, false)
-  else if (kind === 'storage-append-resp') {
-    // What was written under an old term may have been written over since: only a snapshot counts.
-    if (message.index !== 0) tell(raft, { kind: 'stale-append-ack', message })
-    takeStoredSnapshot(raft, message)
-  } else tell(raft, { kind: 'lower-term-ignored', message })
+  const { checkQuorum, preVote, hooks } = raft.config
+  // With these options, this node's vote requests may never raise the old leader's term, and the
+  // node could not rejoin. A response carries the newer term instead.
+  const informsLeader = (checkQuorum || preVote) && (kind === 'app' || kind === 'heartbeat')
+  if (hooks.answersOldTerms && informsLeader) acknowledge(raft, from, 0)
+  else if (hooks.answersOldTerms && kind === 'pre-vote') respondToVote(raft, message, false)
+  else emit(raft, { kind: 'lower-term-ignored', message })
 }
 
-function takeProposal(raft: Raft, message: Message): StepError | undefined {
-  const { role, leader } = raft
-  if (role === 'leader') return proposeAsLeader(raft, message.entries)
-  const isKept = raft.config.disableProposalForwarding
-  if (isKept && leader !== 0) tell(raft, { kind: 'proposal-not-forwarded', leader })
-  else forward(raft, message)
-  return isKept || leader === 0 ? 'proposal-dropped' : undefined
-}
-
-/** Passes a message on to the leader. Proposals and reads carry no term and live through a change of it. */
-function forward(raft: Raft, message: Message): void {
-  const { kind, entries } = message
+function forwardProposal(raft: Raft, message: Message): StepError | undefined {
   const { leader } = raft
-  const what = kind === 'prop' ? 'proposal' : kind === 'read-index' ? 'read' : 'transfer'
-  const term = kind === 'transfer-leader' ? raft.term : 0
-  if (leader === 0) tell(raft, { kind: `${what}-dropped-leaderless` })
-  else {
-    const from = raft.config.rules.forwardsAsOwn ? raft.id : message.from || raft.id
-    const forwarded = draftMessage(kind, from, leader, term)
-    forwarded.entries = entries
-    post(raft, forwarded)
-  }
+  const isDisabled = raft.config.disableProposalForwarding
+  if (isDisabled && leader !== 0) emit(raft, { kind: 'proposal-not-forwarded', leader })
+  else forward(raft, message, 'proposal')
+  return isDisabled || leader === 0 ? 'proposal-dropped' : undefined
 }
 
-function forgetLeader(raft: Raft): void {
-  const { leader } = raft
-  if (raft.config.readOnly === 'lease-based') tell(raft, { kind: 'forget-leader-ignored' })
-  else if (leader !== 0) {
-    tell(raft, { kind: 'forgot-leader', leader })
-    raft.leader = 0
+/** Forwards a request to the leader. Proposals and reads carry no term, so they survive elections. */
+function forward(raft: Raft, message: Message, subject: 'proposal' | 'read' | 'transfer'): void {
+  if (raft.leader === 0) {
+    emit(raft, { kind: `${subject}-dropped-leaderless` })
+    return
   }
-}
-
-function takeReadAnswer(raft: Raft, { from, index, entries }: Message): void {
-  const [entry] = entries
-  if (entry !== undefined && entries.length === 1)
-    raft.readStates.push({ index, token: entry.data })
-  else tell(raft, { kind: 'read-answer-malformed', from, count: entries.length })
+  const from = raft.config.version.forwardingRewritesSender ? raft.id : message.from || raft.id
+  const term = subject === 'transfer' ? raft.term : 0
+  const forwarded = draftMessage(message.kind, from, raft.leader, term)
+  forwarded.entries = message.entries
+  post(raft, forwarded)
 }

@@ -1,16 +1,16 @@
+import type { ConfVerdict } from './bug-hooks.ts'
 import type { ConfChange, ConfState } from './conf-change.ts'
 import type { EntryId } from './log/entry.ts'
-import type { Message, Snapshot } from './message.ts'
+import type { Message, Snapshot, WriteReceipt } from './message.ts'
 import type { Progress } from './progress.ts'
 import type { Role } from './ready.ts'
-import type { ConfVerdict } from './rules.ts'
 
 type Nothing = Record<never, never>
 type Target = { target: number }
 type Index = { index: number }
 type Membership = { configuration: ConfState }
 type Peer = { peer: number; progress: Progress }
-/** A request for a vote, and what it was weighed against; ticks are what is left of a lease. */
+/** A vote request, with the voter's last entry, its vote and the ticks left in the leader lease. */
 type Vote = { message: Message; last: EntryId; vote: number; remainingTicks: number }
 type Votes = { response: 'vote-resp' | 'pre-vote-resp' }
 type Log = {
@@ -21,10 +21,8 @@ type Log = {
 }
 type Restored = { commit: number; lastIndex: number; lastTerm: number; snapshot: Snapshot }
 
-/**
- * The fields of each kind of trace event. Each kind corresponds to one of upstream's log lines.
- */
-interface Facts {
+/** The fields of each kind of event. Each kind corresponds to one log line of etcd-io/raft. */
+interface EventFields {
   'switched-configuration': Membership
   'became-follower': Nothing
   'became-candidate': Nothing
@@ -73,7 +71,7 @@ interface Facts {
   'no-progress': { peer: number }
   'append-rejection-received': { from: number; index: number; hint: EntryId }
   'progress-decreased': Peer
-  /** The own term at the index of the append; 0 if there is none. */
+  /** `ownTerm` is the follower's term at the index that precedes the append, or 0. */
   'append-rejected': { message: Message; ownTerm: number }
   'log-conflict': { index: number; existingTerm: number; conflictingTerm: number }
   'unstable-truncated': Index
@@ -81,7 +79,7 @@ interface Facts {
   'peer-unreachable': Peer
   'snapshot-held-back': { peer: number }
   'snapshot-unavailable': { peer: number }
-  /** Progress is that before the peer is put into snapshot state. */
+  /** `progress` is the state before the snapshot is sent. */
   'snapshot-sent': Peer & { firstIndex: number; commit: number; snapshot: Snapshot }
   'snapshot-paused': Peer
   'snapshot-recovered': Peer
@@ -92,26 +90,24 @@ interface Facts {
   'snapshot-fast-forwarded': Restored
   'snapshot-accepted': { commit: number; snapshot: Snapshot }
   'snapshot-ignored': { commit: number; snapshot: Snapshot }
-  'snapshot-to-leader': Nothing
   'snapshot-without-self': { snapshot: Snapshot }
-  'stale-append-ack': { message: Message }
+  'stale-append-ack': { message: WriteReceipt }
   'stable-missing': Index
   'stable-matches-snapshot': Index
   'stable-mismatch': { acknowledged: EntryId; unstable: EntryId }
 }
 
-/** One kind of observation with what is told beside it. */
+/** An event without the node ID and term, which `emit` adds. */
 export type RaftEventData = {
-  [Kind in keyof Facts]: { readonly kind: Kind } & Readonly<Facts[Kind]>
-}[keyof Facts]
+  [Kind in keyof EventFields]: { readonly kind: Kind } & Readonly<EventFields[Kind]>
+}[keyof EventFields]
 
 /**
- * What happens at a node, with the term it has then.
+ * An event at a node, with the node's term at that time.
  *
- * Objects of the node's state (`progress`, `log`) are shown as they are at that moment and change later:
- * an observer that keeps them copies them.
+ * `progress` may be the node's live state, so a listener that retains it must copy it.
  */
 export type RaftEvent = { readonly node: number; readonly term: number } & RaftEventData
 
-/** Told what happens at a node while it works; must not touch the node. */
+/** Called synchronously for each event. Must not call into the node. */
 export type RaftListener = (observation: RaftEvent) => void

@@ -1,42 +1,37 @@
 import type { ConfState } from './conf-change.ts'
 import type { Progress } from './progress.ts'
 
-/** Who belongs to the cluster, prepared for quick use. In the order of ids everywhere. */
+/** A configuration with the progress of its members. Each list is sorted by ID. */
 export interface Members {
   readonly configuration: ConfState
+  /** Voters and learners. */
   readonly all: readonly Progress[]
-  /** Voters of either half. */
+  /** The union of `incoming` and `outgoing`. */
   readonly voters: readonly Progress[]
   readonly incoming: readonly Progress[]
   readonly outgoing: readonly Progress[]
 }
 
-/** @param all In the order of ids. */
+/** @param all - The progress of every member, sorted by ID. */
 export function createMembers(configuration: ConfState, all: readonly Progress[]): Members {
   const { voters, votersOutgoing } = configuration
+  const select = (ids: readonly number[]) => all.filter(({ id }) => ids.includes(id))
   return {
     configuration,
     all,
-    voters: among(all, [...voters, ...votersOutgoing]),
-    incoming: among(all, voters),
-    outgoing: among(all, votersOutgoing),
+    voters: select([...voters, ...votersOutgoing]),
+    incoming: select(voters),
+    outgoing: select(votersOutgoing),
   }
 }
 
-function among(all: readonly Progress[], ids: readonly number[]): readonly Progress[] {
-  return all.filter(({ id }) => ids.includes(id))
-}
-
-/** The cluster of a node that has not been told of any. */
+/** The membership of a node that has not yet learned a configuration. */
 export const NO_MEMBERS = createMembers(
   { voters: [], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false },
   [],
 )
 
-/**
- * What is known of a node; undefined when it is no member. A search, for etcd's ids have 53 bits:
- * as keys of a map they cost three times as much.
- */
+/** Searches linearly: clusters are small, and 53-bit IDs are slow as `Map` keys. */
 export function findMember({ all }: Members, id: number): Progress | undefined {
   for (let at = 0; at < all.length; at += 1) if (all[at]?.id === id) return all[at]
   return undefined

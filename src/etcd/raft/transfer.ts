@@ -1,43 +1,49 @@
 import { lastIndex } from './log/log.ts'
 import type { Progress } from './progress.ts'
-import { type Raft, tell } from './raft.ts'
-import { maybeSendAppend } from './replicate.ts'
+import { emit, type Raft } from './raft.ts'
+import { sendUpdate } from './replicate.ts'
 import { send } from './send.ts'
 
 /**
- * Begins to hand leadership to a peer: at once if it has the whole log, else when it has caught up.
+ * Handles a request to transfer leadership to `peer`. The leader stops accepting proposals, brings
+ * the target up to date and sends it MsgTimeoutNow. A request for a different voter, including the
+ * leader itself, cancels the transfer in progress.
  *
- * Source: etcd-io/raft, raft.go, stepLeader, MsgTransferLeader.
+ * Source: Raft thesis, section 3.10.
  */
-export function beginTransfer(raft: Raft, peer: Progress): void {
+export function handleTransferRequest(raft: Raft, peer: Progress): void {
   const previous = raft.transferTarget
   const target = peer.id
-  if (peer.isLearner) tell(raft, { kind: 'transfer-ignored-learner' })
-  else if (previous === target) tell(raft, { kind: 'transfer-ignored-same-target', target })
+  if (peer.isLearner) emit(raft, { kind: 'transfer-ignored-learner' })
+  else if (target === previous) emit(raft, { kind: 'transfer-ignored-same-target', target })
   else {
-    raft.transferTarget = 0
-    if (previous !== 0) tell(raft, { kind: 'transfer-aborted-for-next', target: previous })
-    if (target === raft.id) tell(raft, { kind: 'transfer-ignored-self' })
-    else transferTo(raft, peer)
+    if (previous !== 0) emit(raft, { kind: 'transfer-aborted-for-next', target: previous })
+    raft.transferTarget = target === raft.id ? 0 : target
+    if (target === raft.id) emit(raft, { kind: 'transfer-ignored-self' })
+    else startTransfer(raft, peer)
   }
 }
 
-function transferTo(raft: Raft, peer: Progress): void {
-  const target = peer.id
-  tell(raft, { kind: 'transfer-started', target })
-  // The transfer must be over within an election timeout.
+function startTransfer(raft: Raft, peer: Progress): void {
+  emit(raft, { kind: 'transfer-started', target: peer.id })
+  // The transfer is abandoned when this timer next expires.
   raft.electionElapsed = 0
-  raft.transferTarget = target
-  if (peer.match === lastIndex(raft.log)) {
-    send(raft, { kind: 'timeout-now', to: target })
-    tell(raft, { kind: 'timeout-now-sent-at-once', target })
-  } else maybeSendAppend(raft, peer, true)
+  if (!sendTimeoutNowIfCaughtUp(raft, peer, 'timeout-now-sent-at-once')) sendUpdate(raft, peer)
 }
 
-/** Lets the target campaign if it has caught up by now. */
+/** Completes the transfer if `peer` is its target and has now acknowledged the whole log. */
 export function continueTransfer(raft: Raft, peer: Progress): void {
-  const target = peer.id
-  if (target !== raft.transferTarget || peer.match !== lastIndex(raft.log)) return
-  tell(raft, { kind: 'timeout-now-sent-after-append', target })
+  if (peer.id !== raft.transferTarget) return
+  sendTimeoutNowIfCaughtUp(raft, peer, 'timeout-now-sent-after-append')
+}
+
+function sendTimeoutNowIfCaughtUp(
+  raft: Raft,
+  { id: target, match }: Progress,
+  kind: 'timeout-now-sent-at-once' | 'timeout-now-sent-after-append',
+): boolean {
+  if (match !== lastIndex(raft.log)) return false
   send(raft, { kind: 'timeout-now', to: target })
+  emit(raft, { kind, target })
+  return true
 }

@@ -1,13 +1,13 @@
 import type { DiscoveryRules } from '../discovery/bug-hooks.ts'
 import type { Mvcc } from '../mvcc/mvcc.ts'
 import type { TxnRequest } from '../mvcc/request.ts'
+import type { RaftHooks } from '../raft/bug-hooks.ts'
 import type { HardState } from '../raft/ready.ts'
-import type { RaftRules } from '../raft/rules.ts'
 import type { ExpiryRules } from '../shared/expiry-rules.ts'
 
 /** The safety-relevant choices of the 3.4 edition, as a value: a planted bug replaces one of them. */
 export interface Etcd34Rules {
-  readonly raft: RaftRules
+  readonly raft: RaftHooks
   readonly expiry: ExpiryRules
   readonly discovery: DiscoveryRules
   readonly member: MemberRules

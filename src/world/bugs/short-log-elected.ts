@@ -1,4 +1,4 @@
-import type { VoteRequest } from '../../etcd/raft/rules.ts'
+import type { VoteRequest } from '../../etcd/raft/bug-hooks.ts'
 import type { BugSwitch } from '../runtime/bug-hooks.ts'
 
 /** Source: Raft paper, section 5.4.1. */

@@ -6,12 +6,13 @@ import type { BugSwitch } from '../runtime/bug-hooks.ts'
  */
 export const TWO_CHANGES_AT_ONCE: BugSwitch = {
   name: 'two-changes-at-once',
-  replaces: 'raft.judgeConfChange',
+  replaces: 'raft.validateConfChange',
   plant: (rules) => ({
     ...rules,
     raft: {
       ...rules.raft,
-      judgeConfChange: (proposal) => rules.raft.judgeConfChange({ ...proposal, pendingIndex: 0 }),
+      validateConfChange: (proposal) =>
+        rules.raft.validateConfChange({ ...proposal, pendingIndex: 0 }),
     },
   }),
   story:

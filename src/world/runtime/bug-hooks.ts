@@ -1,14 +1,14 @@
 import { throwIssue } from '../../base/errors.ts'
 import { type DiscoveryRules, REAL_DISCOVERY_RULES } from '../../etcd/discovery/bug-hooks.ts'
 import { type GoRaftRules, REAL_GORAFT_RULES } from '../../etcd/goraft/bug-hooks.ts'
-import { type RaftRules, raftRules34 } from '../../etcd/raft/rules.ts'
+import { CORRECT_RAFT_HOOKS, type RaftHooks } from '../../etcd/raft/bug-hooks.ts'
 import { type MemberRules, REAL_MEMBER_RULES } from '../../etcd/server/bug-hooks.ts'
 import { type ExpiryRules, REAL_EXPIRY_RULES } from '../../etcd/shared/expiry-rules.ts'
 
 /** Every safety-relevant choice of the protocols, as values. */
 export interface WorldRules {
   readonly goraft: GoRaftRules
-  readonly raft: RaftRules
+  readonly raft: RaftHooks
   readonly discovery: DiscoveryRules
   readonly expiry: ExpiryRules
   readonly member: MemberRules
@@ -17,7 +17,7 @@ export interface WorldRules {
 /** The rules of the real software. */
 export const REAL_RULES: WorldRules = {
   goraft: REAL_GORAFT_RULES,
-  raft: raftRules34,
+  raft: CORRECT_RAFT_HOOKS,
   discovery: REAL_DISCOVERY_RULES,
   expiry: REAL_EXPIRY_RULES,
   member: REAL_MEMBER_RULES,

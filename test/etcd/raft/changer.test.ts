@@ -148,7 +148,7 @@ test('a new peer is probed from the end of the log and counts as active', () => 
   )
 
   expect(all[1]).toMatchObject({
-    state: 'probe',
+    flow: { state: 'probe' },
     match: 0,
     next: 20,
     isRecentlyActive: true,

@@ -3,11 +3,11 @@ import type { ConfChange } from '../../../src/etcd/raft/conf-change.ts'
 import { campaign, propose } from '../../../src/etcd/raft/node.ts'
 import { RaftPanic } from '../../../src/etcd/raft/panic.ts'
 import { ready } from '../../../src/etcd/raft/raw-node.ts'
-import { raftRules34 } from '../../../src/etcd/raft/rules.ts'
+import { RAFT_3_4 } from '../../../src/etcd/raft/version.ts'
 import { confStateOf } from './member.ts'
 import { entriesOf, lone, loneLeader, sketch, stepOnly } from './single-node.ts'
 
-const ETCD_34 = { rules: raftRules34 }
+const ETCD_34 = { version: RAFT_3_4 }
 
 const SNAPSHOT = { index: 9, term: 1, confState: confStateOf([1, 2, 3]), data: '0' }
 

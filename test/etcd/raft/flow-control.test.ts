@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { propose, reportUnreachable } from '../../../src/etcd/raft/node.ts'
-import { raftRules, raftRules34 } from '../../../src/etcd/raft/rules.ts'
+import { RAFT_3_4, RAFT_LATEST } from '../../../src/etcd/raft/version.ts'
 import { Cluster } from './cluster.ts'
 import { confStateOf, type Member } from './member.ts'
 import {
@@ -55,20 +55,20 @@ describe('a probed peer that has everything', () => {
   test.each([
     [
       'is asked by an empty append, and replicated to again',
-      raftRules,
+      RAFT_LATEST,
       ['1>2 app t2 2/3 c3'],
       'replicate',
     ],
-    ['is left alone by etcd 3.4', raftRules34, [], 'probe'],
-  ])('%s', (_, rules, asked, state) => {
-    const member = pair({ rules })
+    ['is left alone by etcd 3.4', RAFT_3_4, [], 'probe'],
+  ])('%s', (_, version, asked, state) => {
+    const member = pair({ version })
     reportUnreachable(member.raft, 2)
 
     const sent = hand(member, { kind: 'heartbeat-resp', from: 2, term: 2 })
     acknowledge(member, 3, [2])
 
     expect(sketch(sent)).toEqual(asked)
-    expect(member.raft.members.all[1]?.state).toBe(state)
+    expect(member.raft.members.all[1]?.flow.state).toBe(state)
   })
 })
 

@@ -245,7 +245,7 @@ export class Ledger implements Watcher {
 
   private isDurable(leader: Member, conf: ConfState, index: number, term: number): boolean {
     const holds = (id: number) => {
-      if (id === leader.id && leader.config.rules.countsOwnAtOnce) return true
+      if (id === leader.id && leader.config.version.countsSelfImmediately) return true
       for (const member of this.members()) {
         if (member.id !== id) continue
         const held = member.storage.term(index)

@@ -1,4 +1,5 @@
 import { fold32, foldNumber, hashText } from '../../../src/base/hash.ts'
+import { CORRECT_RAFT_HOOKS } from '../../../src/etcd/raft/bug-hooks.ts'
 import type { ConfState } from '../../../src/etcd/raft/conf-change.ts'
 import type { RaftConfig } from '../../../src/etcd/raft/config.ts'
 import { createRaft } from '../../../src/etcd/raft/create.ts'
@@ -15,8 +16,8 @@ import { applyConfChange, step } from '../../../src/etcd/raft/node.ts'
 import type { Raft } from '../../../src/etcd/raft/raft.ts'
 import { advance, hasReady, ready as takeReady } from '../../../src/etcd/raft/raw-node.ts'
 import type { HardState, ReadState, Ready, SoftState } from '../../../src/etcd/raft/ready.ts'
-import { raftRules } from '../../../src/etcd/raft/rules.ts'
 import type { RaftEvent } from '../../../src/etcd/raft/trace-events.ts'
+import { RAFT_LATEST } from '../../../src/etcd/raft/version.ts'
 
 /** Where the logs of founded clusters begin: a snapshot of this index and term 1 names the voters. */
 export const FOUNDING_INDEX = 2
@@ -42,7 +43,8 @@ export const PLAIN: Omit<RaftConfig, 'id'> = {
   disableConfChangeValidation: false,
   stepDownOnRemoval: false,
   asyncStorageWrites: false,
-  rules: raftRules,
+  version: RAFT_LATEST,
+  hooks: CORRECT_RAFT_HOOKS,
 }
 
 /** A configuration of voters and learners that is not joint. */

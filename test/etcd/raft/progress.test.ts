@@ -1,161 +1,172 @@
 import { describe, expect, test } from 'vitest'
 import { BrokenPromise } from '../../../src/base/assert.ts'
 import {
-  becomeProbe,
-  becomeReplicate,
-  becomeSnapshot,
-  canBumpCommit,
+  cloneProgress,
   createProgress,
-  freeInflights,
-  inflightCount,
-  isPaused,
-  isWindowFull,
-  maybeDecrease,
-  maybeUpdate,
-  noteSent,
+  lacksCommit,
   type Progress,
+  recordAck,
+  recordAppend,
+  recordHeartbeatResponse,
+  recordRejection,
+  recordSnapshot,
+  recordSnapshotResult,
+  recordUnreachable,
+  sendAllowance,
+  startPipeline,
 } from '../../../src/etcd/raft/progress.ts'
+import { RAFT_3_4, RAFT_LATEST } from '../../../src/etcd/raft/version.ts'
 
-/** A peer of a window of three appends or ten bytes that has acknowledged 5 and is probed at 6. */
-function peer(fields: Partial<Progress> = {}): Progress {
-  const made = createProgress(2, 6, { maxInflightMessages: 3, maxInflightBytes: 10 })
-  return Object.assign(made, { match: 5 }, fields)
+/** A follower in probe state that has acknowledged index 5. Its window is 3 appends or 10 bytes. */
+function probed(fields: Partial<Progress> = {}): Progress {
+  const peer = createProgress(2, 6, { maxInflightMessages: 3, maxInflightBytes: 10 })
+  return Object.assign(peer, { match: 5 }, fields)
 }
 
-function replicating(): Progress {
-  const made = peer()
-  becomeReplicate(made)
-  return made
+/** That follower in replicate state, with `appends` appends of two entries in flight. */
+function pipelined(appends = 0): Progress {
+  const peer = probed()
+  startPipeline(peer)
+  for (let sent = 0; sent < appends; sent += 1) recordAppend(peer, 2, 1, 9)
+  return peer
 }
 
-// Source: tracker/progress.go.
-describe('a state', () => {
-  test('of probing begins behind what was acknowledged, and lowers what the peer was told', () => {
-    const probed = replicating()
-    noteSent(probed, 4, 1)
-    probed.sentCommit = 9
-    becomeProbe(probed)
+describe('sending', () => {
+  test('pauses a probe only after an append with entries', () => {
+    const peer = probed()
+    recordAppend(peer, 0, 0, 0)
+    expect(sendAllowance(peer)).toBe('entries')
+    recordAppend(peer, 2, 2, 0)
 
-    expect(probed).toMatchObject({ state: 'probe', match: 5, next: 6, sentCommit: 5 })
-    expect([inflightCount(probed), isPaused(probed)]).toEqual([0, false])
+    expect([sendAllowance(peer), peer.next]).toEqual(['none', 6])
+  })
+
+  test('stops at a full window until an acknowledgement makes room', () => {
+    const peer = pipelined(3)
+    expect([peer.next, sendAllowance(peer)]).toEqual([12, 'none'])
+    recordAck(peer, 8, RAFT_LATEST)
+
+    expect([peer.flow, sendAllowance(peer)]).toMatchObject([{ lastIndexes: [9, 11] }, 'entries'])
+    recordAck(peer, 11, RAFT_LATEST)
+    expect(peer.flow).toMatchObject({ lastIndexes: [], sizes: [] })
+  })
+
+  test('may cross the byte limit once', () => {
+    const peer = pipelined()
+    recordAppend(peer, 1, 9, 0)
+    expect(sendAllowance(peer)).toBe('entries')
+    recordAppend(peer, 1, 9, 0)
+
+    expect(sendAllowance(peer)).toBe('none')
+  })
+
+  test('an empty append takes no room in the window', () => {
+    const peer = pipelined()
+    recordAppend(peer, 0, 0, 0)
+
+    expect(peer).toMatchObject({ next: 6, flow: { lastIndexes: [] } })
+  })
+
+  test('into a full window fails an assertion', () => {
+    expect(() => pipelined(4)).toThrow(BrokenPromise)
   })
 
   test.each([
-    [9, 10],
-    [3, 6],
-  ])('of probing after a snapshot at %i begins at %i', (index, next) => {
-    const probed = peer()
-    becomeSnapshot(probed, index)
-    becomeProbe(probed)
+    ['empty', RAFT_LATEST],
+    ['entries', RAFT_3_4],
+  ])('with a full window, a heartbeat response permits one append (%s)', (allowance, version) => {
+    const peer = pipelined(3)
+    recordHeartbeatResponse(peer, version)
+    expect(sendAllowance(peer)).toBe(allowance)
+    recordAppend(peer, allowance === 'empty' ? 0 : 1, 0, 0)
 
-    expect(probed).toMatchObject({ state: 'probe', next, pendingSnapshot: 0 })
-  })
-
-  test('of a snapshot in transfer is always paused', () => {
-    const waiting = peer()
-    becomeSnapshot(waiting, 9)
-
-    expect(waiting).toMatchObject({ state: 'snapshot', next: 10, pendingSnapshot: 9 })
-    expect(isPaused(waiting)).toBe(true)
-    expect(() => noteSent(waiting, 1, 1)).toThrow(BrokenPromise)
+    expect(sendAllowance(peer)).toBe('none')
   })
 })
 
-describe('sending', () => {
-  test('pauses a probed peer after an append that has entries', () => {
-    const probed = peer()
-    noteSent(probed, 0, 0)
-    expect(isPaused(probed)).toBe(false)
-    noteSent(probed, 2, 2)
+test('an unreachable follower is probed after its match index', () => {
+  const peer = pipelined(2)
+  recordUnreachable(peer)
 
-    expect([isPaused(probed), probed.next]).toEqual([true, 6])
+  expect(peer).toMatchObject({ flow: { state: 'probe' }, match: 5, next: 6, sentCommit: 5 })
+  expect(sendAllowance(peer)).toBe('entries')
+})
+
+describe('a snapshot', () => {
+  test('blocks appends while it is in transit', () => {
+    const peer = probed()
+    recordSnapshot(peer, 9)
+    recordHeartbeatResponse(peer, RAFT_LATEST)
+
+    expect([peer.next, sendAllowance(peer)]).toEqual([10, 'none'])
+    expect(() => recordAppend(peer, 1, 1, 0)).toThrow(BrokenPromise)
   })
 
-  test('goes on while the window has room, and an acknowledgement makes room', () => {
-    const streaming = replicating()
-    for (let sent = 0; sent < 3; sent += 1) noteSent(streaming, 2, 1)
-    expect([streaming.next, isWindowFull(streaming), isPaused(streaming)]).toEqual([12, true, true])
-    freeInflights(streaming.inflights, 8)
+  test.each([
+    [9, true, 10],
+    [3, true, 6],
+    [9, false, 6],
+  ])('at index %i (delivered: %s) is followed by a probe at %i', (index, isDelivered, next) => {
+    const peer = probed()
+    recordSnapshot(peer, index)
+    recordSnapshotResult(peer, isDelivered)
 
-    expect([inflightCount(streaming), isWindowFull(streaming)]).toEqual([2, false])
-    freeInflights(streaming.inflights, 11)
-    expect(inflightCount(streaming)).toBe(0)
-  })
-
-  test('may cross the limit of bytes once', () => {
-    const streaming = replicating()
-    noteSent(streaming, 1, 9)
-    expect(isWindowFull(streaming)).toBe(false)
-    noteSent(streaming, 1, 9)
-
-    expect(isWindowFull(streaming)).toBe(true)
-  })
-
-  test('without entries takes no room', () => {
-    const streaming = replicating()
-    noteSent(streaming, 0, 0)
-
-    expect([inflightCount(streaming), streaming.next]).toEqual([0, 6])
-  })
-
-  test('into a full window breaks a promise', () => {
-    const streaming = replicating()
-    for (let sent = 0; sent < 3; sent += 1) noteSent(streaming, 1, 1)
-
-    expect(() => noteSent(streaming, 1, 1)).toThrow(BrokenPromise)
+    expect(peer).toMatchObject({ next, flow: { state: 'probe', awaitsResponse: true } })
   })
 })
 
 describe('an acknowledgement', () => {
   test.each([
-    [4, false, 5, 6],
-    [5, false, 5, 6],
-    [6, true, 6, 7],
-    [9, true, 9, 10],
-  ])('of %i: news %s, match %i, next %i', (index, isNews, match, next) => {
-    const paused = peer({ isFlowPaused: true })
+    [4, RAFT_LATEST, false, 5, 6],
+    [5, RAFT_3_4, false, 5, 6],
+    [5, RAFT_LATEST, true, 5, 6],
+    [6, RAFT_LATEST, true, 6, 7],
+    [9, RAFT_LATEST, true, 9, 10],
+  ])(
+    'of index %i ends a probe unless it is stale (%#)',
+    (index, version, isCurrent, match, next) => {
+      const peer = probed()
+      recordAppend(peer, 1, 1, 0)
 
-    expect(maybeUpdate(paused, index)).toBe(isNews)
-    expect(paused).toMatchObject({ match, next, isFlowPaused: !isNews })
-  })
+      expect(recordAck(peer, index, version)).toBe(isCurrent)
+      expect(peer).toMatchObject({ match, next })
+      expect(sendAllowance(peer)).toBe(isCurrent ? 'entries' : 'none')
+    },
+  )
 
-  test('does not take back what was sent ahead', () => {
-    const streaming = replicating()
-    noteSent(streaming, 5, 1)
-    maybeUpdate(streaming, 7)
+  test('does not move the next index back in a pipeline', () => {
+    const peer = pipelined(2)
+    recordAck(peer, 7, RAFT_LATEST)
 
-    expect([streaming.match, streaming.next]).toEqual([7, 11])
+    expect([peer.match, peer.next]).toEqual([7, 10])
   })
 })
 
 describe('a rejection', () => {
   test.each([
-    [5, false, 11],
+    [5, false, 10],
     [6, true, 6],
-    [10, true, 6],
-  ])('of %i while replicating: news %s, next %i', (rejected, isNews, next) => {
-    const streaming = replicating()
-    noteSent(streaming, 5, 1)
+    [9, true, 6],
+  ])('of index %i in a pipeline: current %s, next %i', (rejected, isCurrent, next) => {
+    const peer = pipelined(2)
 
-    expect([
-      maybeDecrease(streaming, { rejected, hint: 2, lowestNext: 6 }),
-      streaming.next,
-    ]).toEqual([isNews, next])
+    expect([recordRejection(peer, rejected, 2, RAFT_LATEST), peer.next]).toEqual([isCurrent, next])
   })
 
   test.each([
-    ['of another append is stale', 8, 7, false, 10],
-    ['goes back to the hint', 9, 7, true, 8],
-    ['goes back by one at least', 9, 12, true, 9],
-    ['never goes back to what was acknowledged', 9, 2, true, 6],
-  ])('while probing %s', (_, rejected, hint, isNews, next) => {
-    const probed = peer({ next: 10, sentCommit: 9, isFlowPaused: true })
+    ['is stale if it is for another append', 8, 7, false, 10],
+    ['moves back to the hint', 9, 7, true, 8],
+    ['moves back by at least one entry', 9, 12, true, 9],
+    ['never moves back to an acknowledged entry', 9, 2, true, 6],
+  ])('of a probe %s', (_, rejected, hint, isCurrent, next) => {
+    const peer = probed({ next: 10 })
+    recordAppend(peer, 1, 1, 9)
 
-    expect(maybeDecrease(probed, { rejected, hint, lowestNext: 6 })).toBe(isNews)
-    expect(probed).toMatchObject({
+    expect(recordRejection(peer, rejected, hint, RAFT_LATEST)).toBe(isCurrent)
+    expect(peer).toMatchObject({
       next,
-      isFlowPaused: !isNews,
-      sentCommit: isNews ? next - 1 : 9,
+      flow: { awaitsResponse: !isCurrent },
+      sentCommit: isCurrent ? next - 1 : 9,
     })
   })
 })
@@ -164,6 +175,14 @@ test.each([
   [5, 4, true],
   [4, 4, false],
   [9, 5, false],
-])('commit %i is worth telling to whom %i was told: %s', (commit, sentCommit, isWorth) => {
-  expect(canBumpCommit(peer({ sentCommit }), commit)).toBe(isWorth)
+])('commit index %i is worth sending after %i: %s', (commit, sentCommit, expected) => {
+  expect(lacksCommit(probed({ sentCommit }), commit)).toBe(expected)
+})
+
+test('a clone has its own window', () => {
+  const peer = pipelined(3)
+  const copy = cloneProgress(peer)
+  recordAck(peer, 11, RAFT_LATEST)
+
+  expect(copy).toEqual(pipelined(3))
 })

@@ -1,16 +1,34 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { jointVote, majorityIndex, majorityVote } from '../../../src/etcd/raft/quorum.ts'
-import { raftRules } from '../../../src/etcd/raft/rules.ts'
+import { CORRECT_RAFT_HOOKS } from '../../../src/etcd/raft/bug-hooks.ts'
+import { quorumIndex, voteResult } from '../../../src/etcd/raft/quorum.ts'
 
 const INDEXES = fc.array(fc.nat({ max: 20 }), { minLength: 1, maxLength: 15 })
 const VOTES = fc.array(fc.constantFrom(true, false, undefined), { minLength: 1, maxLength: 9 })
 
-// Source: quorum/majority.go and joint.go.
+function majorityIndex(indexes: readonly number[], floor = 0): number {
+  const incoming = indexes.map((match) => ({ match }))
+  return quorumIndex({ incoming, outgoing: [] }, CORRECT_RAFT_HOOKS, floor)
+}
+
+type Vote = boolean | undefined
+
+function resultOf(incoming: readonly Vote[], outgoing: readonly Vote[] = []) {
+  return voteResult({ incoming, outgoing }, CORRECT_RAFT_HOOKS, (vote) => vote)
+}
+
+test('the quorum index is never below the floor', () => {
+  fc.assert(
+    fc.property(INDEXES, fc.nat({ max: 25 }), (indexes, floor) => {
+      expect(majorityIndex(indexes, floor)).toBe(Math.max(floor, majorityIndex(indexes)))
+    }),
+  )
+})
+
 test('a majority has acknowledged the index, and none has a higher one', () => {
   fc.assert(
     fc.property(INDEXES, (indexes) => {
-      const index = majorityIndex(indexes, raftRules)
+      const index = majorityIndex(indexes)
       const countOf = (least: number) => indexes.filter((own) => own >= least).length
 
       expect(countOf(index) * 2).toBeGreaterThan(indexes.length)
@@ -20,16 +38,15 @@ test('a majority has acknowledged the index, and none has a higher one', () => {
 })
 
 test('without voters everything is acknowledged and every vote is won', () => {
-  expect(majorityIndex([], raftRules)).toBe(Number.POSITIVE_INFINITY)
-  expect(majorityVote([], () => undefined, raftRules)).toBe('won')
+  expect(majorityIndex([])).toBe(Number.POSITIVE_INFINITY)
+  expect(resultOf([])).toBe('won')
 })
 
 test('a vote is pending as long as it can turn out either way', () => {
   fc.assert(
     fc.property(VOTES, (votes) => {
-      const voters = votes.map((_, position) => position)
       const resultIf = (missing: boolean | undefined) =>
-        majorityVote(voters, (id) => votes[id] ?? missing, raftRules)
+        resultOf(votes.map((vote) => vote ?? missing))
       const [best, worst] = [resultIf(true), resultIf(false)]
 
       expect([best, worst]).not.toContain('pending')
@@ -46,5 +63,7 @@ test.each([
   ['lost', 'won', 'lost'],
   ['lost', 'lost', 'lost'],
 ] as const)('%s in one half and %s in the other is %s', (one, other, both) => {
-  expect(jointVote(one, other)).toBe(both)
+  const votes = { won: [true], lost: [false], pending: [undefined] }
+
+  expect(resultOf(votes[one], votes[other])).toBe(both)
 })

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { createMessage } from '../../../src/etcd/raft/message.ts'
 import { campaign, readIndex, step } from '../../../src/etcd/raft/node.ts'
-import { raftRules34 } from '../../../src/etcd/raft/rules.ts'
+import { RAFT_3_4 } from '../../../src/etcd/raft/version.ts'
 import { Cluster } from './cluster.ts'
 import { confStateOf, type Member } from './member.ts'
 import { acknowledge, hand, lone, loneLeader, sketch } from './single-node.ts'
@@ -254,7 +254,7 @@ function proposal(data: string) {
 // Source: etcd v3.4.23, raft/read_only.go.
 describe('a safe read by token', () => {
   test('is confirmed with all before it, and not with those behind it', () => {
-    const member = settledLeader({ rules: raftRules34 })
+    const member = settledLeader({ version: RAFT_3_4 })
     const asked = ['r1', 'r2', 'r3'].map((token) => ask(member, token)[0]?.context)
 
     echo(member, 3, 'r2')
@@ -266,7 +266,7 @@ describe('a safe read by token', () => {
   test('does not add up answers to other tokens', () => {
     const member = lone({
       confState: confStateOf([1, 2, 3, 4, 5]),
-      options: { rules: raftRules34 },
+      options: { version: RAFT_3_4 },
     })
     campaign(member.raft)
     for (const from of [2, 3]) hand(member, { kind: 'vote-resp', from, term: 2 })
@@ -282,12 +282,12 @@ describe('a safe read by token', () => {
   })
 
   test('keeps its place and its index when it is asked for again', () => {
-    const member = settledLeader({ rules: raftRules34 })
+    const member = settledLeader({ version: RAFT_3_4 })
     for (const token of ['r1', 'r2', 'r1']) ask(member, token)
 
     echo(member, 2, 'r1')
 
     expect(member.reads).toEqual([{ index: 3, token: 'r1' }])
-    expect(member.raft.reads.waiting).toHaveLength(1)
+    expect(member.raft.reads.pending).toHaveLength(1)
   })
 })

@@ -1,4 +1,5 @@
 import { fold32 } from '../../../src/base/hash.ts'
+import type { RaftHooks } from '../../../src/etcd/raft/bug-hooks.ts'
 import type {
   ConfChange,
   ConfOperation,
@@ -13,7 +14,7 @@ import {
   ticksUntilDue,
   transferLeader,
 } from '../../../src/etcd/raft/node.ts'
-import { type RaftRules, raftRules, raftRules34 } from '../../../src/etcd/raft/rules.ts'
+import { RAFT_3_4, RAFT_LATEST } from '../../../src/etcd/raft/version.ts'
 import { Cluster, leaderOf } from './cluster.ts'
 import type { Member, Stage } from './member.ts'
 
@@ -76,7 +77,7 @@ function optionsOf(traits: readonly Trait[]): Partial<RaftConfig> {
     checkQuorum: traits.includes('check-quorum'),
     asyncStorageWrites: isAsync,
     stepDownOnRemoval: traits.includes('step-down'),
-    rules: isOld ? raftRules34 : raftRules,
+    version: isOld ? RAFT_3_4 : RAFT_LATEST,
     ...limits,
     // Without a limit of its own, application would inherit the 0 and stop, as in etcd.
     ...(traits.includes('one-by-one') && {
@@ -87,9 +88,9 @@ function optionsOf(traits: readonly Trait[]): Partial<RaftConfig> {
 }
 
 /** The cluster of a schedule before its first command. */
-export function beginSchedule(schedule: Schedule, rules?: RaftRules): Cluster {
+export function beginSchedule(schedule: Schedule, hooks?: RaftHooks): Cluster {
   const { voters, traits, seed } = schedule
-  const options = { ...optionsOf(traits), ...(rules && { rules }) }
+  const options = { ...optionsOf(traits), ...(hooks && { hooks, version: RAFT_LATEST }) }
   const ids = Array.from({ length: voters + SPARES }, (_, position) => position + 1)
   const cluster = new Cluster({
     voters: ids.slice(0, voters),
@@ -108,8 +109,8 @@ export function beginSchedule(schedule: Schedule, rules?: RaftRules): Cluster {
 }
 
 /** Plays all commands of a schedule; the ledger of the cluster has judged them. */
-export function play(schedule: Schedule, rules?: RaftRules): Cluster {
-  const cluster = beginSchedule(schedule, rules)
+export function play(schedule: Schedule, hooks?: RaftHooks): Cluster {
+  const cluster = beginSchedule(schedule, hooks)
   for (const [position, text] of schedule.commands.entries()) {
     perform(cluster, text, position)
     if (cluster.ledger.violations.length > 0) break

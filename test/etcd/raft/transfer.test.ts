@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { forgetLeader, propose, tick, transferLeader } from '../../../src/etcd/raft/node.ts'
-import { raftRules34 } from '../../../src/etcd/raft/rules.ts'
+import { RAFT_3_4 } from '../../../src/etcd/raft/version.ts'
 import { Cluster } from './cluster.ts'
 import { confStateOf, type Member } from './member.ts'
 import { acknowledge, hand, lone, loneLeader, sketch } from './single-node.ts'
@@ -101,7 +101,7 @@ describe('a transfer', () => {
     [
       'demoted, which etcd 3.4 overlooks',
       'add-learner-node',
-      { rules: raftRules34 },
+      { version: RAFT_3_4 },
       ['proposal-dropped'],
     ],
   ] as const)('ends when its target is %s', (_, kind, options, refusals) => {

@@ -1,9 +1,9 @@
 import { GrowingList } from '../../../base/append-only-list.ts'
 import type { Entry } from './entry.ts'
 
-/** Entries of consecutive indexes, which are their numbers in the list. */
+/** Consecutive entries, addressed by their log index. */
 export class EntryList extends GrowingList<Entry> {
-  /** Takes in entries, in the place of those from their first index on. */
+  /** Adds entries, first discarding any at or after the index of the first one. */
   put(added: readonly Entry[]): void {
     if (added[0] === undefined) return
     const from = added[0].index

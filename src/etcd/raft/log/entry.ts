@@ -1,32 +1,31 @@
 import type { ConfChange } from '../conf-change.ts'
 
-/** What an entry carries: a payload of the application's, or a change of the configuration. */
 export type EntryKind = 'normal' | 'conf-change' | 'conf-change-v2'
 
 /**
- * One entry of the log. Immutable: logs, messages and storages share it.
+ * An immutable log entry, shared between logs, messages and storage.
  *
- * An empty normal entry is what every new leader appends; applications skip it.
+ * Every new leader appends an empty normal entry, which applications skip.
  */
 export interface Entry {
   readonly kind: EntryKind
-  /** 0 in a proposal; the leader stamps it. */
+  /** 0 in a proposal; the leader assigns it. */
   readonly term: number
-  /** From 1; 0 in a proposal. */
+  /** Starts at 1. 0 in a proposal. */
   readonly index: number
-  /** Payload of a normal entry, one char per byte; empty for conf changes. */
+  /** The payload of a normal entry, one character per byte. Empty in a configuration change. */
   readonly data: string
-  /** What a conf change wants; undefined for normal entries. */
+  /** Undefined in a normal entry. */
   readonly change: ConfChange | undefined
 }
 
-/** Where a log ends, or what somebody claims of one. */
+/** Identifies an entry: two entries with the same term and index are the same entry. */
 export interface EntryId {
   readonly term: number
   readonly index: number
 }
 
-/** As proposed, without term and index. */
+/** An empty proposal, with no term or index yet. */
 export const EMPTY_ENTRY: Entry = {
   kind: 'normal',
   term: 0,
@@ -35,5 +34,4 @@ export const EMPTY_ENTRY: Entry = {
   change: undefined,
 }
 
-/** Shared by all that have nothing to append or apply. */
 export const NO_ENTRIES: readonly Entry[] = []

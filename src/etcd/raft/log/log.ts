@@ -1,218 +1,168 @@
+/**
+ * The Raft log of one node.
+ *
+ * A `RaftLog` overlays the application's `Storage` with the changes that are not yet known to be
+ * durable: a tail of entries and, after the leader sent one, a snapshot. This file reads and edits
+ * that combined view. Two consumers follow it independently: `writes.ts` collects the changes that
+ * need to be written, and `apply-cursor.ts` the committed entries that need to be applied.
+ *
+ * The upstream counterparts are raftLog and unstable in etcd-io/raft.
+ */
+
 import { assert } from '../../../base/assert.ts'
-import type { RaftConfig } from '../config.ts'
 import type { Snapshot } from '../message.ts'
 import { RaftPanic } from '../panic.ts'
-import type { RaftEventData } from '../trace-events.ts'
 import { type Entry, type EntryId, NO_ENTRIES } from './entry.ts'
+import { EntryList } from './entry-list.ts'
 import { limitSize } from './entry-size.ts'
 import { COMPACTED, type Storage, UNAVAILABLE } from './storage.ts'
-import { cloneUnstable, createUnstable, truncateAndAppend, type Unstable } from './unstable.ts'
 
-/**
- * The log of a node: what is in storage, then what is not yet.
- *
- * `applied <= applying <= committed <= lastIndex` always.
- *
- * Source: etcd-io/raft, log.go, raftLog.
- */
 export interface RaftLog {
-  readonly config: RaftConfig
   readonly storage: Storage
-  unstable: Unstable
+  /** The entries not yet known to be durable. Hides whatever storage has from `tail.first` on. */
+  tail: EntryList
+  /** A snapshot not yet known to be durable. Hides whatever storage has up to its index. */
+  pendingSnapshot: Snapshot | undefined
+  /**
+   * The lowest index changed since writes were last collected; past the end if none has changed.
+   * A snapshot counts as a change at its own index.
+   */
+  dirtyFrom: number
   committed: number
-  /** Highest index handed out to be applied. */
-  applying: number
-  /** Highest index that was applied. */
-  applied: number
-  /** Encoded bytes handed out and not applied yet. */
-  applyingSize: number
-  readonly maxApplyingSize: number
-  /** No more is handed out until enough of it is applied. */
-  isApplyingPaused: boolean
-  /** Entries sent last, for the next follower that wants the same. */
-  sent: { readonly low: number; readonly high: number; readonly entries: readonly Entry[] }
+  /** The last result of `readBatch`, so that followers at the same position share one array. */
+  cachedBatch: { readonly low: number; readonly entries: readonly Entry[] } | undefined
 }
 
-const NOTHING_SENT = { low: 0, high: 0, entries: NO_ENTRIES }
-
-/** A log that holds what storage holds; nothing of it counts as applied but what is compacted. */
-export function createLog(storage: Storage, config: RaftConfig): RaftLog {
-  const { firstIndex, lastIndex } = storage
+/** Creates a log over `storage`. Only its compacted prefix is known to be committed. */
+export function createLog(storage: Storage): RaftLog {
   return {
-    config,
     storage,
-    unstable: createUnstable(lastIndex + 1),
-    committed: firstIndex - 1,
-    applying: firstIndex - 1,
-    applied: firstIndex - 1,
-    applyingSize: 0,
-    // At least one entry at a time, however small the limit.
-    maxApplyingSize: Math.max(1, config.maxCommittedSizePerReady || config.maxSizePerMessage),
-    isApplyingPaused: false,
-    sent: NOTHING_SENT,
+    tail: new EntryList(storage.lastIndex + 1),
+    pendingSnapshot: undefined,
+    dirtyFrom: storage.lastIndex + 1,
+    committed: storage.firstIndex - 1,
+    cachedBatch: undefined,
   }
 }
 
-/** A copy over another storage that holds the same. */
+/** @param storage - A clone of the log's storage. */
 export function cloneLog(log: RaftLog, storage: Storage): RaftLog {
-  const unstable = cloneUnstable(log.unstable)
-  return Object.assign(createLog(storage, log.config), log, { storage, unstable })
+  return Object.assign(createLog(storage), log, { storage, tail: log.tail.clone() })
 }
 
-/** First index whose entry is still held, or would be. */
-export function firstIndex({ unstable, storage }: RaftLog): number {
-  return unstable.snapshot === undefined ? storage.firstIndex : unstable.snapshot.index + 1
+/** Returns the lowest index that has not been compacted. */
+export function firstIndex({ pendingSnapshot, storage }: RaftLog): number {
+  return pendingSnapshot === undefined ? storage.firstIndex : pendingSnapshot.index + 1
 }
 
-/** Index of the last entry; of the snapshot or what is compacted where there is none. */
-export function lastIndex({ unstable }: RaftLog): number {
-  return unstable.entries.next - 1
+/** Returns the index of the last entry, which may have been compacted. */
+export function lastIndex({ tail }: RaftLog): number {
+  return tail.next - 1
 }
 
-/** Term at an index: COMPACTED before the log, UNAVAILABLE behind it. */
-export function termAt({ unstable, storage }: RaftLog, index: number): number {
-  const { entries, snapshot } = unstable
-  if (index >= entries.first) return entries.at(index)?.term ?? UNAVAILABLE
-  if (snapshot === undefined || index > snapshot.index) return storage.term(index)
-  return index === snapshot.index ? snapshot.term : COMPACTED
+/** Returns the term at `index`, or `COMPACTED` before the log, or `UNAVAILABLE` past its end. */
+export function termAt({ tail, pendingSnapshot, storage }: RaftLog, index: number): number {
+  if (index >= tail.first) return tail.at(index)?.term ?? UNAVAILABLE
+  if (pendingSnapshot === undefined || index > pendingSnapshot.index) return storage.term(index)
+  return index === pendingSnapshot.index ? pendingSnapshot.term : COMPACTED
 }
 
-/** The same as an append claims it: outside the log it may be 0 by the rules. */
-export function claimedTermAt(log: RaftLog, index: number): number {
+export function lastEntryId(log: RaftLog): EntryId {
+  const index = lastIndex(log)
   const term = termAt(log, index)
-  return term < 0 && log.config.rules.isTermKnownEverywhere ? 0 : term
-}
-
-/** Term of the last entry, or of what stands in its place. */
-function lastTerm(log: RaftLog): number {
-  const term = termAt(log, lastIndex(log))
   assert(term >= 0, 'the term of the last entry is known')
-  return term
+  return { term, index }
 }
 
-/** Term and index of the last entry. */
-export function endOf(log: RaftLog): EntryId {
-  return { term: lastTerm(log), index: lastIndex(log) }
-}
-
-/** How far a log is, to be told. */
-export function reachOf(log: RaftLog) {
-  return { commit: log.committed, lastIndex: lastIndex(log), lastTerm: lastTerm(log) }
+/** Returns the fields that trace events use to describe the end of the log. */
+export function summarizeLog(log: RaftLog) {
+  const { term, index } = lastEntryId(log)
+  return { commit: log.committed, lastIndex: index, lastTerm: term }
 }
 
 /**
- * Entries from an index on, as many as a message may carry, but at least one of those there are;
- * undefined when they are compacted.
+ * Returns the last position, at or before `bound.index`, whose term is at most `bound.term`. A log
+ * that contains `bound` cannot agree with this one any later. A position outside the log qualifies
+ * and is returned with term 0.
  */
-export function entriesFrom(log: RaftLog, low: number): readonly Entry[] | undefined {
-  const high = lastIndex(log) + 1
-  if (low >= high) return NO_ENTRIES
-  if (low < firstIndex(log)) return undefined
-  // Followers that keep up want the same: they share one array.
-  if (log.sent.low === low && log.sent.high === high) return log.sent.entries
-  const entries = slice(log, low, high, log.config.maxSizePerMessage)
-  log.sent = { low, high, entries }
-  return entries
-}
-
-/** Entries from `low` to `high`, the last excluded, of at most `maxSize` encoded bytes. */
-export function slice(log: RaftLog, low: number, high: number, maxSize: number): readonly Entry[] {
-  const { entries } = log.unstable
-  if (low >= high) return NO_ENTRIES
-  if (low >= entries.first) return limitSize(entries.slice(low, high), maxSize)
-  const end = Math.min(high, entries.first)
-  const stored = log.storage.entries(low, end, maxSize)
-  if (end === high || stored.length < end - low) return stored
-  return limitSize([...stored, ...entries.slice(end, high)], maxSize)
-}
-
-/** Adds entries behind the log or in the place of its uncommitted end. */
-export function append(log: RaftLog, entries: readonly Entry[]): RaftEventData | undefined {
-  const [first] = entries
-  if (first === undefined) return undefined
-  assert(first.index > log.committed, 'what is committed is never replaced')
-  log.sent = NOTHING_SENT
-  return truncateAndAppend(log.unstable, entries)
-}
-
-/** Position of the first entry that the log has not; -1 when all are there already. */
-export function findConflict(log: RaftLog, entries: readonly Entry[]): number {
-  return entries.findIndex(({ index, term }) => termAt(log, index) !== term)
-}
-
-/**
- * The largest index, at most `index`, whose term is at most `term`: where a log that ends in that term
- * may match. A term that is not known counts as a match of term 0.
- */
-export function findConflictByTerm(log: RaftLog, index: number, term: number): EntryId {
-  let at = index
-  while (at > 0 && termAt(log, at) > term) at -= 1
-  return { index: at, term: Math.max(0, termAt(log, at)) }
-}
-
-/**
- * Raises the commit index; never lowers it.
- *
- * @throws {RaftPanic} when the log does not reach so far.
- */
-export function commitTo(log: RaftLog, index: number): void {
-  if (log.committed >= index) return
-  const last = lastIndex(log)
-  if (index > last) {
-    throw new RaftPanic({ kind: 'commit-beyond-log', commit: index, lastIndex: last })
+export function lastPossibleMatch(log: RaftLog, bound: EntryId): EntryId {
+  // Terms never decrease along the log, so bisect. `low` qualifies and `high` does not.
+  let high = bound.index
+  let low = termAt(log, high) <= bound.term ? high : 0
+  while (high - low > 1) {
+    const middle = Math.floor((low + high) / 2)
+    if (termAt(log, middle) <= bound.term) low = middle
+    else high = middle
   }
-  log.committed = index
+  return { index: low, term: Math.max(0, termAt(log, low)) }
 }
 
-/** Takes a snapshot in the place of everything. */
-export function restoreLog(log: RaftLog, snapshot: Snapshot): void {
-  log.sent = NOTHING_SENT
-  log.committed = snapshot.index
-  log.unstable = createUnstable(snapshot.index + 1, snapshot)
+/** Returns `entries` without the prefix that the log already contains. */
+export function withoutKnownPrefix(log: RaftLog, entries: readonly Entry[]): readonly Entry[] {
+  const known = entries.findIndex(({ index, term }) => termAt(log, index) !== term)
+  if (known === -1) return NO_ENTRIES
+  return known === 0 ? entries : entries.slice(known)
 }
 
-function applicable({ config, committed, unstable }: RaftLog): number {
-  const stored = unstable.entries.first - 1
-  return config.rules.applicableUpTo(committed, stored, config.asyncStorageWrites)
-}
-
-/** Up to where everything is handed out to be applied, a snapshot included that is not stored yet. */
-function handedOut({ applying, unstable }: RaftLog): number {
-  return unstable.snapshot === undefined ? applying : Math.max(applying, unstable.snapshot.index)
-}
-
-/** Whether there is anything to hand out. */
-export function hasNextCommitted(log: RaftLog): boolean {
-  const isSnapshotPending = log.unstable.snapshot !== undefined
-  if (log.isApplyingPaused) return false
-  if (isSnapshotPending && !log.config.rules.handsOutAgain) return false
-  return handedOut(log) < applicable(log)
+/** Returns the entries in `[low, high)` that fit in `maxSize` encoded bytes, but at least one. */
+export function readEntries(
+  { tail, storage }: RaftLog,
+  low: number,
+  high: number,
+  maxSize: number,
+): readonly Entry[] {
+  if (low >= high) return NO_ENTRIES
+  if (low >= tail.first) return limitSize(tail.slice(low, high), maxSize)
+  const stored = storage.entries(low, Math.min(high, tail.first), maxSize)
+  const reachesTail = high > tail.first && low + stored.length >= tail.first
+  return reachesTail ? limitSize([...stored, ...tail.slice(tail.first, high)], maxSize) : stored
 }
 
 /**
- * Entries to be applied next; empty when enough is handed out already, and by the rules while a snapshot
- * is pending.
+ * Returns the entries for one append starting at `low`, or undefined if `low` has been compacted.
+ *
+ * @param maxSize - In encoded bytes. Must be the same in every call on a log.
  */
-export function nextCommitted(log: RaftLog): readonly Entry[] {
-  if (!hasNextCommitted(log)) return NO_ENTRIES
-  const left = log.maxApplyingSize - log.applyingSize
-  return slice(log, handedOut(log) + 1, applicable(log) + 1, left)
+export function readBatch(
+  log: RaftLog,
+  low: number,
+  maxSize: number,
+): readonly Entry[] | undefined {
+  if (low > lastIndex(log)) return NO_ENTRIES
+  if (low < firstIndex(log)) return undefined
+  if (log.cachedBatch?.low !== low) {
+    log.cachedBatch = { low, entries: readEntries(log, low, log.tail.next, maxSize) }
+  }
+  return log.cachedBatch.entries
 }
 
-/** Notes that entries up to an index, of `size` encoded bytes, are handed out. */
-export function acceptApplying(log: RaftLog, index: number, size: number): void {
-  assert(index <= log.committed, 'only what is committed is applied')
-  log.applying = index
-  log.applyingSize += size
-  log.isApplyingPaused = log.applyingSize >= log.maxApplyingSize || index < applicable(log)
+/** Puts consecutive entries at their indexes, discarding the log from the first of them on. */
+export function putEntries(log: RaftLog, entries: readonly Entry[]): void {
+  const first = entries[0]
+  if (first === undefined) return
+  assert(first.index > log.committed, 'a committed entry is never replaced')
+  log.tail.put(entries)
+  log.dirtyFrom = Math.min(log.dirtyFrom, first.index)
+  log.cachedBatch = undefined
 }
 
-/** Notes that entries up to an index, of `size` encoded bytes, were applied. */
-export function appliedTo(log: RaftLog, index: number, size: number): void {
-  const { applied, committed } = log
-  assert(applied <= index && index <= committed, 'applied lies between itself and committed')
-  log.applied = index
-  log.applying = Math.max(log.applying, index)
-  log.applyingSize = Math.max(0, log.applyingSize - size)
-  log.isApplyingPaused = log.applyingSize >= log.maxApplyingSize
+/** Replaces the whole log with a snapshot. */
+export function putSnapshot(log: RaftLog, snapshot: Snapshot): void {
+  log.pendingSnapshot = snapshot
+  log.tail = new EntryList(snapshot.index + 1)
+  log.dirtyFrom = snapshot.index
+  log.committed = snapshot.index
+  log.cachedBatch = undefined
+}
+
+/**
+ * Raises the commit index to `commit` if it is lower.
+ *
+ * @throws {RaftPanic} if that would commit past the end of the log.
+ */
+export function raiseCommit(log: RaftLog, commit: number): void {
+  if (commit > Math.max(log.committed, lastIndex(log))) {
+    throw new RaftPanic({ kind: 'commit-beyond-log', commit, lastIndex: lastIndex(log) })
+  }
+  log.committed = Math.max(log.committed, commit)
 }

@@ -8,7 +8,7 @@ import { EntryList } from './entry-list.ts'
 import { limitSize } from './entry-size.ts'
 import { COMPACTED, type Storage, UNAVAILABLE } from './storage.ts'
 
-/** Why a storage refused; nothing changed then. */
+/** The reason why an operation was rejected. The storage is unchanged. */
 export type StorageError = 'compacted' | 'snapshot-out-of-date'
 
 const EMPTY_SNAPSHOT: Snapshot = {
@@ -18,16 +18,12 @@ const EMPTY_SNAPSHOT: Snapshot = {
   data: '',
 }
 
-/**
- * A storage in memory: what a node would find after a crash.
- *
- * Source: etcd-io/raft, storage.go, MemoryStorage.
- */
+/** An in-memory `Storage`, with the operations that etcd uses on the MemoryStorage of etcd-io/raft. */
 export class MemoryStorage implements Storage {
   hardState: HardState = { term: 0, vote: 0, commit: 0 }
   private latest: Snapshot = EMPTY_SNAPSHOT
   private list = new EntryList(1)
-  /** Term of the last entry that is not held any more. */
+  /** The term at `firstIndex - 1`. */
   private compactedTerm = 0
 
   get confState(): ConfState {
@@ -60,18 +56,18 @@ export class MemoryStorage implements Storage {
     this.hardState = state
   }
 
-  /** Adds entries; those from the first index on are replaced, what is compacted already is left out. */
+  /** Adds entries, replacing any at or after the first one. Skips compacted indexes. */
   append(entries: readonly Entry[]): void {
     if (entries.length === 0) return
     const { firstIndex } = this
-    const isMissing = ({ index }: Entry): boolean => index >= firstIndex
-    const missing = entries.every(isMissing) ? entries : entries.filter(isMissing)
-    const first = missing[0]?.index ?? 0
-    assert(first <= this.lastIndex + 1, 'a storage is appended to without a gap')
-    this.list.put(missing)
+    const isRetained = ({ index }: Entry): boolean => index >= firstIndex
+    const retained = entries.every(isRetained) ? entries : entries.filter(isRetained)
+    const first = retained[0]?.index ?? 0
+    assert(first <= this.lastIndex + 1, 'appended entries leave no gap in storage')
+    this.list.put(retained)
   }
 
-  /** Takes a snapshot's place for everything before; refused when a newer one is here. */
+  /** Replaces the whole log with a snapshot, which must be newer than the current one. */
   applySnapshot(snapshot: Snapshot): StorageError | undefined {
     if (this.latest.index > 0 && this.latest.index >= snapshot.index) return 'snapshot-out-of-date'
     this.latest = snapshot
@@ -80,29 +76,29 @@ export class MemoryStorage implements Storage {
     return undefined
   }
 
-  /** Makes a snapshot of the application at an index; refused when it is not newer. */
+  /** Records a snapshot of the application's state at `index`. Does not compact the log. */
   createSnapshot(
     index: number,
     confState: ConfState | undefined,
     data: string,
   ): Snapshot | StorageError {
     if (index <= this.latest.index) return 'snapshot-out-of-date'
-    assert(index <= this.lastIndex, 'a snapshot is of an index that is held')
+    assert(index <= this.lastIndex, 'the snapshot index is in the log')
     const term = this.term(index)
     this.latest = { index, term, confState: confState ?? this.latest.confState, data }
     return this.latest
   }
 
-  /** Drops everything up to an index, which is at most the last one. */
+  /** Discards the entries up to and including `index`. */
   compact(index: number): StorageError | undefined {
     if (index < this.firstIndex) return 'compacted'
-    assert(index <= this.lastIndex, 'no more is compacted than is held')
+    assert(index <= this.lastIndex, 'the compaction index is in the log')
     this.compactedTerm = this.term(index)
     this.list.dropBefore(index + 1)
     return undefined
   }
 
-  /** A copy that goes on by itself; entries are shared. */
+  /** Returns an independent copy. Entries are shared. */
   clone(): MemoryStorage {
     const copy = Object.assign(new MemoryStorage(), this)
     copy.list = this.list.clone()

@@ -3,26 +3,26 @@ import type { Snapshot } from '../message.ts'
 import type { HardState } from '../ready.ts'
 import type { Entry } from './entry.ts'
 
-/** `term` of an index that was compacted away. */
+/** Returned instead of a term for an index that has been compacted. */
 export const COMPACTED = -1
-/** `term` of an index beyond the log. */
+/** Returned instead of a term for an index past the end of the log. */
 export const UNAVAILABLE = -2
 
-/** What a core reads of what its owner made durable. The owner writes; a core only reads. */
+/** A node's read-only view of its durable state. The application does the writing. */
 export interface Storage {
   readonly hardState: HardState
   readonly confState: ConfState
-  /** First index still held; the term at `firstIndex - 1` is known, too. */
+  /** The lowest index that has not been compacted. The term at `firstIndex - 1` is also known. */
   readonly firstIndex: number
-  /** `firstIndex - 1` when no entry is held. */
+  /** `firstIndex - 1` if there are no entries. */
   readonly lastIndex: number
-  /** Term at an index, COMPACTED or UNAVAILABLE. */
+  /** Returns the term at `index`, or `COMPACTED` or `UNAVAILABLE`. */
   term(index: number): number
   /**
-   * Entries from `low` to `high` (excluded): the longest prefix of at most `maxSize` encoded bytes,
-   * but at least one entry. Both lie within the log and `low < high`.
+   * Returns the entries in `[low, high)` that fit in `maxSize` encoded bytes, but at least one. The
+   * range is not empty and lies within the log.
    */
   entries(low: number, high: number, maxSize: number): readonly Entry[]
-  /** The latest snapshot, or undefined while none can be had just now. */
+  /** Returns the latest snapshot, or undefined if it is temporarily unavailable. */
   snapshot(): Snapshot | undefined
 }

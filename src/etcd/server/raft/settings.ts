@@ -1,6 +1,7 @@
 import type { System } from '../../../sim/host/system.ts'
 import type { RaftConfig, RaftContext } from '../../raft/config.ts'
 import type { RaftEvent } from '../../raft/trace-events.ts'
+import { RAFT_3_4 } from '../../raft/version.ts'
 import type { Etcd34Rules } from '../bug-hooks.ts'
 import type { Config } from '../options/config.ts'
 
@@ -32,7 +33,8 @@ export function raftSettings(config: Config, rules: Etcd34Rules, raftId: number)
     disableConfChangeValidation: false,
     stepDownOnRemoval: false,
     asyncStorageWrites: false,
-    rules: rules.raft,
+    version: RAFT_3_4,
+    hooks: rules.raft,
   }
 }
 

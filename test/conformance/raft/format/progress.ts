@@ -1,11 +1,6 @@
-import {
-  inflightCount,
-  isPaused,
-  isWindowFull,
-  type Progress,
-} from '../../../../src/etcd/raft/progress.ts'
+import { isWindowFull, type Progress, sendAllowance } from '../../../../src/etcd/raft/progress.ts'
 
-const STATES: Readonly<Record<Progress['state'], string>> = {
+const STATES: Readonly<Record<Progress['flow']['state'], string>> = {
   probe: 'StateProbe',
   replicate: 'StateReplicate',
   snapshot: 'StateSnapshot',
@@ -13,15 +8,16 @@ const STATES: Readonly<Record<Progress['state'], string>> = {
 
 /** `StateReplicate match=14 next=15 inflight=2[full]`. */
 export function describeProgress(progress: Progress): string {
-  const inflight = inflightCount(progress)
+  const { flow, limits } = progress
+  const inflight = flow.state === 'replicate' ? flow.lastIndexes.length : 0
   return [
-    `${STATES[progress.state]} match=${progress.match} next=${progress.next}`,
+    `${STATES[flow.state]} match=${progress.match} next=${progress.next}`,
     progress.isLearner ? ' learner' : '',
-    isPaused(progress) ? ' paused' : '',
-    progress.pendingSnapshot > 0 ? ` pendingSnap=${progress.pendingSnapshot}` : '',
+    sendAllowance(progress) === 'none' ? ' paused' : '',
+    flow.state === 'snapshot' ? ` pendingSnap=${flow.index}` : '',
     progress.isRecentlyActive ? '' : ' inactive',
     inflight > 0 ? ` inflight=${inflight}` : '',
-    inflight > 0 && isWindowFull(progress) ? '[full]' : '',
+    flow.state === 'replicate' && isWindowFull(flow, limits) ? '[full]' : '',
   ].join('')
 }
 

@@ -1,9 +1,10 @@
 import { goQuote } from '../../../../src/base/go/quote.ts'
+import { CORRECT_RAFT_HOOKS } from '../../../../src/etcd/raft/bug-hooks.ts'
 import type { RaftConfig } from '../../../../src/etcd/raft/config.ts'
 import { createRaft } from '../../../../src/etcd/raft/create.ts'
 import { MemoryStorage } from '../../../../src/etcd/raft/log/memory-storage.ts'
 import type { Snapshot } from '../../../../src/etcd/raft/message.ts'
-import { raftRules } from '../../../../src/etcd/raft/rules.ts'
+import { RAFT_LATEST } from '../../../../src/etcd/raft/version.ts'
 import {
   argumentAt,
   type Directive,
@@ -34,7 +35,8 @@ const DEFAULTS: Omit<RaftConfig, 'id'> = {
   disableConfChangeValidation: false,
   stepDownOnRemoval: false,
   asyncStorageWrites: false,
-  rules: raftRules,
+  version: RAFT_LATEST,
+  hooks: CORRECT_RAFT_HOOKS,
 }
 
 /** What each key of `add-nodes` sets; keys that are not listed set nothing. */

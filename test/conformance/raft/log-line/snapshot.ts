@@ -17,7 +17,6 @@ type Kind =
   | 'snapshot-fast-forwarded'
   | 'snapshot-accepted'
   | 'snapshot-ignored'
-  | 'snapshot-to-leader'
   | 'snapshot-without-self'
 
 export const SNAPSHOT_LINES: Wordings<Kind> = {
@@ -50,8 +49,6 @@ export const SNAPSHOT_LINES: Wordings<Kind> = {
     info(`${hex(node)} [commit: ${commit}] restored snapshot ${end(snapshot)}`),
   'snapshot-ignored': ({ node, commit, snapshot }) =>
     info(`${hex(node)} [commit: ${commit}] ignored snapshot ${end(snapshot)}`),
-  'snapshot-to-leader': ({ node }) =>
-    warn(`${hex(node)} attempted to restore snapshot as leader; should never happen`),
   'snapshot-without-self': ({ node, snapshot }) =>
     warn(
       `${hex(node)} attempted to restore snapshot but it is not in the ConfState ` +

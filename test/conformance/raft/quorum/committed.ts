@@ -1,5 +1,5 @@
-import { majorityIndex } from '../../../../src/etcd/raft/quorum.ts'
-import { raftRules } from '../../../../src/etcd/raft/rules.ts'
+import { CORRECT_RAFT_HOOKS } from '../../../../src/etcd/raft/bug-hooks.ts'
+import { quorumIndex } from '../../../../src/etcd/raft/quorum.ts'
 import type { QuorumCase } from './quorum-case.ts'
 
 /** Given the id of a voter, what it has acknowledged; 0 when that is not known. */
@@ -8,18 +8,16 @@ type IndexOf = (id: number) => number
 /** The indexes as a table, and the one that is committed. Source: etcd-io/raft, quorum/. */
 export function describeCommitted({ incoming, outgoing = [], values }: QuorumCase): string {
   const indexOf = (id: number) => values.get(id) ?? 0
-  const committed = Math.min(committedOf(incoming, indexOf), committedOf(outgoing, indexOf))
+  const matches = (ids: readonly number[]) => ids.map((id) => ({ match: indexOf(id) }))
+  const halves = { incoming: matches(incoming), outgoing: matches(outgoing) }
+  const committed = quorumIndex(halves, CORRECT_RAFT_HOOKS, 0)
   const defined = Math.min(highestCommon(incoming, indexOf), highestCommon(outgoing, indexOf))
   const doubt = defined === committed ? '' : `${show(defined)} <-- via the definition\n`
   const voters = [...new Set([...incoming, ...outgoing])]
   return `${table(voters, values)}${show(committed)}\n${doubt}`
 }
 
-function committedOf(voters: readonly number[], indexOf: IndexOf): number {
-  return majorityIndex(voters.map(indexOf), raftRules)
-}
-
-/** The same by definition: the highest index that more than half of the voters have reached. */
+/** The committed index by definition: the highest index that more than half of the voters have reached. */
 function highestCommon(voters: readonly number[], indexOf: IndexOf): number {
   if (voters.length === 0) return Number.POSITIVE_INFINITY
   const reached = voters

@@ -1,5 +1,5 @@
-import { jointVote, majorityVote } from '../../../../src/etcd/raft/quorum.ts'
-import { raftRules } from '../../../../src/etcd/raft/rules.ts'
+import { CORRECT_RAFT_HOOKS } from '../../../../src/etcd/raft/bug-hooks.ts'
+import { voteResult } from '../../../../src/etcd/raft/quorum.ts'
 import { type QuorumCase, YES } from './quorum-case.ts'
 
 const WORDS = { won: 'VoteWon', lost: 'VoteLost', pending: 'VotePending' } as const
@@ -10,11 +10,9 @@ export function describeVote({ incoming, outgoing, values }: QuorumCase): string
     const value = values.get(id)
     return value === undefined ? undefined : value === YES
   }
-  const first = majorityVote(incoming, voteOf, raftRules)
-  if (outgoing === undefined) return `${WORDS[first]}\n`
-  const second = majorityVote(outgoing, voteOf, raftRules)
-  const result = jointVote(first, second)
-  const mirrored = jointVote(second, first)
+  const other = outgoing ?? []
+  const result = voteResult({ incoming, outgoing: other }, CORRECT_RAFT_HOOKS, voteOf)
+  const mirrored = voteResult({ incoming: other, outgoing: incoming }, CORRECT_RAFT_HOOKS, voteOf)
   const doubt = mirrored === result ? '' : `${WORDS[mirrored]} <-- via symmetry\n`
   return `${WORDS[result]}\n${doubt}`
 }

@@ -1,6 +1,6 @@
 import type { RaftConfig } from '../../../../src/etcd/raft/config.ts'
 import type { Message } from '../../../../src/etcd/raft/message.ts'
-import { type RaftRules, raftRules34 } from '../../../../src/etcd/raft/rules.ts'
+import { RAFT_3_4, type RaftVersion } from '../../../../src/etcd/raft/version.ts'
 import { PLAIN } from '../../../etcd/raft/member.ts'
 import type { PromptKind } from '../../kind.ts'
 import { RecordedNode } from './node.ts'
@@ -9,24 +9,24 @@ import { type Header, type Line, messageOf } from './recording.ts'
 /** Schedules that the raft library inside etcd 3.4.23 was driven through, input by input. */
 export const raft34: PromptKind = {
   extension: '.ndjson',
-  play: (text) => playSchedule(text, raftRules34),
-  all: (text) => differences(text, raftRules34),
+  play: (text) => playSchedule(text, RAFT_3_4),
+  all: (text) => differences(text, RAFT_3_4),
 }
 
-/** Plays a schedule with some rules; gives the first difference. */
-export function playSchedule(text: string, rules: RaftRules): string | undefined {
-  for (const difference of differences(text, rules)) return difference
+/** Plays a schedule with a library version; returns the first difference. */
+export function playSchedule(text: string, version: RaftVersion): string | undefined {
+  for (const difference of differences(text, version)) return difference
   return undefined
 }
 
-function* differences(text: string, rules: RaftRules): Generator<string> {
+function* differences(text: string, version: RaftVersion): Generator<string> {
   const [first = '{}', ...rest] = text.trimEnd().split('\n')
   const { electionTicks, heartbeatTicks, ...header } = JSON.parse(first) as Header
   const { maxInflightMessages, maxSizePerMessage, preVote, checkQuorum } = header
   const options: Omit<RaftConfig, 'id'> = {
     ...PLAIN,
     ...{ electionTicks, heartbeatTicks, maxInflightMessages, maxSizePerMessage },
-    ...{ preVote, checkQuorum, rules },
+    ...{ preVote, checkQuorum, version },
   }
   const nodes = new Map<number, RecordedNode>()
   const messages = new Map<number, Message>()

@@ -2,30 +2,31 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { BrokenPromise } from '../../../../src/base/assert.ts'
 import type { RaftConfig } from '../../../../src/etcd/raft/config.ts'
+import {
+  canDeliver,
+  createApplyCursor,
+  deliver,
+  markApplied,
+} from '../../../../src/etcd/raft/log/apply-cursor.ts'
 import type { Entry } from '../../../../src/etcd/raft/log/entry.ts'
 import { encodedSizeOf } from '../../../../src/etcd/raft/log/entry-size.ts'
 import {
-  acceptApplying,
-  append,
-  appliedTo,
-  commitTo,
   createLog,
-  entriesFrom,
-  findConflict,
-  findConflictByTerm,
   firstIndex,
-  hasNextCommitted,
   lastIndex,
-  nextCommitted,
+  lastPossibleMatch,
+  putEntries,
+  putSnapshot,
   type RaftLog,
-  restoreLog,
-  slice,
+  raiseCommit,
+  readBatch,
+  readEntries,
   termAt,
+  withoutKnownPrefix,
 } from '../../../../src/etcd/raft/log/log.ts'
 import { MemoryStorage } from '../../../../src/etcd/raft/log/memory-storage.ts'
 import { COMPACTED, UNAVAILABLE } from '../../../../src/etcd/raft/log/storage.ts'
-import { acceptUnstable, nextSnapshot } from '../../../../src/etcd/raft/log/unstable.ts'
-import { raftRules, raftRules34 } from '../../../../src/etcd/raft/rules.ts'
+import { RAFT_3_4, RAFT_LATEST } from '../../../../src/etcd/raft/version.ts'
 import { confStateOf, PLAIN } from '../member.ts'
 import { entriesOf } from '../single-node.ts'
 
@@ -33,12 +34,12 @@ const UNLIMITED = Number.POSITIVE_INFINITY
 const SNAPSHOT = { index: 9, term: 7, confState: confStateOf([1]), data: '' }
 
 /** Entries 3 to 5 in storage and 6 to 8 unstable, of terms 2 2 3 and 3 5 5, behind a compacted entry 2. */
-function log(options: Partial<RaftConfig> = {}): RaftLog {
+function log(): RaftLog {
   const storage = new MemoryStorage()
   storage.applySnapshot({ index: 2, term: 1, confState: confStateOf([1]), data: '' })
   storage.append(entriesOf(3, [2, 2, 3]))
-  const made = createLog(storage, { ...PLAIN, id: 1, ...options })
-  append(made, entriesOf(6, [3, 5, 5]))
+  const made = createLog(storage)
+  putEntries(made, entriesOf(6, [3, 5, 5]))
   return made
 }
 
@@ -67,7 +68,7 @@ describe('a log', () => {
       fc.property(fc.integer({ min: 3, max: 9 }), fc.integer({ min: 3, max: 9 }), (low, high) => {
         const expected = all.filter(({ index }) => low <= index && index < high)
 
-        expect(slice(log(), low, high, UNLIMITED)).toEqual(expected)
+        expect(readEntries(log(), low, high, UNLIMITED)).toEqual(expected)
       }),
     )
   })
@@ -75,8 +76,8 @@ describe('a log', () => {
   test('gives the longest slice within a limit, but one entry at least', () => {
     fc.assert(
       fc.property(fc.integer({ min: 3, max: 8 }), fc.nat({ max: 60 }), (low, limit) => {
-        const given = slice(log(), low, 9, limit)
-        const longer = slice(log(), low, low + given.length + 1, UNLIMITED)
+        const given = readEntries(log(), low, 9, limit)
+        const longer = readEntries(log(), low, low + given.length + 1, UNLIMITED)
 
         expect(indexesOf(given)).toEqual(indexesOf(longer).slice(0, given.length))
         expect(given.length === 1 || encodedSizeOf(given) <= limit).toBe(true)
@@ -87,21 +88,24 @@ describe('a log', () => {
 
   test('gives what followers lack anew when its end was replaced', () => {
     const whole = log()
-    expect(entriesFrom(whole, 7)).toBe(entriesFrom(whole, 7))
-    append(whole, entriesOf(7, [6, 6]))
+    expect(readBatch(whole, 7, UNLIMITED)).toBe(readBatch(whole, 7, UNLIMITED))
+    putEntries(whole, entriesOf(7, [6, 6]))
 
-    expect(entriesFrom(whole, 7)).toEqual(entriesOf(7, [6, 6]))
-    expect([entriesFrom(whole, 9), entriesFrom(whole, 2)]).toEqual([[], undefined])
+    expect(readBatch(whole, 7, UNLIMITED)).toEqual(entriesOf(7, [6, 6]))
+    expect([readBatch(whole, 9, UNLIMITED), readBatch(whole, 2, UNLIMITED)]).toEqual([
+      [],
+      undefined,
+    ])
   })
 
   test('breaks a promise rather than replace what is committed, or commit what it lacks', () => {
     const whole = log()
-    commitTo(whole, 7)
-    commitTo(whole, 4)
+    raiseCommit(whole, 7)
+    raiseCommit(whole, 4)
 
     expect(whole.committed).toBe(7)
-    expect(() => append(whole, entriesOf(7, [6]))).toThrow(BrokenPromise)
-    expect(() => commitTo(whole, 9)).toThrow(BrokenPromise)
+    expect(() => putEntries(whole, entriesOf(7, [6]))).toThrow(BrokenPromise)
+    expect(() => raiseCommit(whole, 9)).toThrow(BrokenPromise)
   })
 })
 
@@ -112,7 +116,9 @@ describe('a conflict', () => {
     ['with what goes on', 2, 7, [5, 5, 5]],
     ['with another term', 1, 5, [3, 4]],
   ])('%s is at position %i', (_, at, first, terms) => {
-    expect(findConflict(log(), entriesOf(first, terms))).toBe(at)
+    const entries = entriesOf(first, terms)
+
+    expect(withoutKnownPrefix(log(), entries)).toEqual(at === -1 ? [] : entries.slice(at))
   })
 
   test.each([
@@ -124,73 +130,73 @@ describe('a conflict', () => {
     [12, 5, { index: 12, term: 0 }],
     [0, 5, { index: 0, term: 0 }],
   ])('at most at %i with a log that ends in term %i may end at %o', (index, term, end) => {
-    expect(findConflictByTerm(log(), index, term)).toEqual(end)
+    expect(lastPossibleMatch(log(), { index, term })).toEqual(end)
   })
 })
 
-describe('what is committed is handed out', () => {
-  test('at once, and once', () => {
+describe('the apply cursor', () => {
+  function setUp(options: Partial<RaftConfig> = {}) {
     const whole = log()
-    commitTo(whole, 7)
-    expect(indexesOf(nextCommitted(whole))).toEqual([3, 4, 5, 6, 7])
-    acceptApplying(whole, 7, 10)
+    const cursor = createApplyCursor(whole.committed)
+    const config = { ...PLAIN, id: 1, ...options }
+    return { whole, cursor, config, next: () => indexesOf(deliver(cursor, whole, config)) }
+  }
 
-    expect(hasNextCommitted(whole)).toBe(false)
-    commitTo(whole, 8)
-    expect(indexesOf(nextCommitted(whole))).toEqual([8])
+  test('delivers each committed entry once', () => {
+    const { whole, cursor, config, next } = setUp()
+    raiseCommit(whole, 7)
+    expect(next()).toEqual([3, 4, 5, 6, 7])
+
+    expect(canDeliver(cursor, whole, config)).toBe(false)
+    raiseCommit(whole, 8)
+    expect(next()).toEqual([8])
   })
 
-  test('only as far as it is stored, in asynchronous mode', () => {
-    const whole = log({ asyncStorageWrites: true })
-    commitTo(whole, 7)
+  test('delivers only durable entries with asyncStorageWrites', () => {
+    const { whole, next } = setUp({ asyncStorageWrites: true })
+    raiseCommit(whole, 7)
 
-    expect(indexesOf(nextCommitted(whole))).toEqual([3, 4, 5])
+    expect(next()).toEqual([3, 4, 5])
   })
 
-  test('not while a snapshot waits, which has taken the place of everything', () => {
-    const whole = log()
-    acceptUnstable(whole.unstable)
-    commitTo(whole, 7)
-    restoreLog(whole, SNAPSHOT)
+  test('skips the entries that a snapshot has replaced', () => {
+    const { whole, next } = setUp()
+    raiseCommit(whole, 7)
+    putSnapshot(whole, SNAPSHOT)
 
-    expect([whole.unstable.entries.length, whole.unstable.offsetInProgress]).toEqual([0, 10])
-    expect(nextSnapshot(whole.unstable)).toBe(SNAPSHOT)
-    expect([whole.committed, nextCommitted(whole)]).toEqual([9, []])
+    expect([whole.tail.length, whole.committed, next()]).toEqual([0, 9, []])
     expect([firstIndex(whole), lastIndex(whole), termAt(whole, 9)]).toEqual([10, 9, 7])
   })
 
   test.each([
-    ['not together with the snapshot before it', raftRules, []],
-    ['together with the snapshot before it in etcd 3.4', raftRules34, [10]],
-  ])('%s', (_, rules, indexes) => {
-    const whole = log({ rules })
-    restoreLog(whole, SNAPSHOT)
-    append(whole, entriesOf(10, [7]))
-    commitTo(whole, 10)
+    ['waits until a pending snapshot is written', RAFT_LATEST, []],
+    ['continues after a pending snapshot in etcd 3.4', RAFT_3_4, [10]],
+  ])('%s', (_, version, indexes) => {
+    const { whole, next } = setUp({ version })
+    putSnapshot(whole, SNAPSHOT)
+    putEntries(whole, entriesOf(10, [7]))
+    raiseCommit(whole, 10)
 
-    expect(indexesOf(nextCommitted(whole))).toEqual(indexes)
+    expect(next()).toEqual(indexes)
   })
 
-  test('in parts while too much of it is not applied yet', () => {
-    const whole = log({ maxCommittedSizePerReady: 20 })
-    commitTo(whole, 8)
-    const first = nextCommitted(whole)
-    expect(indexesOf(first)).toEqual([3, 4])
-    acceptApplying(whole, 4, encodedSizeOf(first))
-    expect(nextCommitted(whole)).toEqual([])
-    appliedTo(whole, 4, encodedSizeOf(first))
+  test('pauses at the byte budget until entries are applied', () => {
+    const { whole, cursor, next } = setUp({ maxCommittedSizePerReady: 20 })
+    raiseCommit(whole, 8)
+    expect(next()).toEqual([3, 4])
+    expect(next()).toEqual([])
+    markApplied(cursor, whole, 4, encodedSizeOf(entriesOf(3, [2, 2])))
 
-    expect(indexesOf(nextCommitted(whole))).toEqual([5, 6])
+    expect(next()).toEqual([5, 6])
   })
 
-  test('never beyond what is committed, nor back', () => {
-    const whole = log()
-    commitTo(whole, 6)
-    appliedTo(whole, 5, 0)
+  test('never passes the commit index and never moves back', () => {
+    const { whole, cursor } = setUp()
+    raiseCommit(whole, 6)
+    markApplied(cursor, whole, 5, 0)
+    markApplied(cursor, whole, 4, 0)
 
-    expect([whole.applied, whole.applying]).toEqual([5, 5])
-    expect(() => acceptApplying(whole, 7, 0)).toThrow(BrokenPromise)
-    expect(() => appliedTo(whole, 7, 0)).toThrow(BrokenPromise)
-    expect(() => appliedTo(whole, 4, 0)).toThrow(BrokenPromise)
+    expect([cursor.applied, cursor.delivered]).toEqual([5, 5])
+    expect(() => markApplied(cursor, whole, 7, 0)).toThrow(BrokenPromise)
   })
 })

@@ -1,0 +1,102 @@
+import type { EntryId } from './log/entry.ts'
+import type { MessageKind } from './message.ts'
+
+/** A vote or pre-vote request, together with the state of the voter. */
+export interface VoteRequest {
+  readonly from: number
+  /** The voter's vote in its current term, or 0. */
+  readonly ownVote: number
+  /** The leader known to the voter, or 0. */
+  readonly leader: number
+  /** True for a pre-vote request whose term is above the voter's. */
+  readonly isFuturePreVote: boolean
+  /** The candidate's last entry. */
+  readonly last: EntryId
+  readonly ownLast: EntryId
+}
+
+/** The state that decides whether a node still considers its leader alive. */
+interface LeaderLease {
+  readonly checkQuorum: boolean
+  /** 0 if no leader is known. */
+  readonly leader: number
+  readonly electionElapsed: number
+  readonly electionTicks: number
+  /** True if the leader itself started this election, to transfer leadership. */
+  readonly isTransfer: boolean
+}
+
+/** A proposed configuration change, together with the state of the leader. */
+interface ConfProposal {
+  /** The index of the last configuration change that may be unapplied, or 0. */
+  readonly pendingIndex: number
+  readonly applied: number
+  readonly isJoint: boolean
+  readonly wantsToLeaveJoint: boolean
+}
+
+/** `accept`, or the reason why a proposed configuration change is ignored. */
+export type ConfVerdict = 'accept' | 'unapplied' | 'leave-joint-first' | 'not-joint'
+
+/**
+ * The decisions that Raft's safety and liveness depend on. An injected bug replaces one of them.
+ * They are the same in every release of the library; `RaftVersion` has the differences.
+ */
+export interface RaftHooks {
+  /** Whether a node responds to a message of an earlier term, so that the sender catches up. */
+  readonly answersOldTerms: boolean
+  /** Returns the quorum size for a number of voters. */
+  majority(voters: number): number
+  grantsVote(request: VoteRequest): boolean
+  /** Whether a vote request is ignored because the current leader was heard from recently. */
+  isLeased(lease: LeaderLease): boolean
+  mayCampaign(hasUnappliedConfChange: boolean): boolean
+  /** Whether a leader may commit an entry that a quorum has acknowledged. */
+  mayCommit(entryTerm: number, currentTerm: number): boolean
+  validateConfChange(proposal: ConfProposal): ConfVerdict
+  /** Whether a leader may now propose to leave a joint configuration that has `autoLeave`. */
+  mayLeaveJoint(applied: number, pendingIndex: number): boolean
+  /** Whether a leader may serve reads, given the term of its last committed entry. */
+  mayRead(committedTerm: number, currentTerm: number): boolean
+  /** Whether a message waits for pending writes. Needs `RaftVersion.holdsResponsesUntilDurable`. */
+  waitsForDisk(kind: MessageKind): boolean
+  /** Returns the highest index that may be applied. `stable` is the highest durable index. */
+  applicableUpTo(committed: number, stable: number, isAsynchronous: boolean): number
+  /** The consistency check of an append. `ownTerm` is negative if the follower lacks the entry. */
+  appendFits(ownTerm: number, claimedTerm: number): boolean
+  maySendSnapshot(isRecentlyActive: boolean): boolean
+  /** Whether a follower considers a snapshot. `isListed`: its configuration has the follower. */
+  acceptsSnapshot(snapshotIndex: number, committed: number, isListed: boolean): boolean
+  /** Whether a leader stays in office after a quorum check. */
+  keepsLeading(isQuorumActive: boolean): boolean
+}
+
+/** The hooks with no bug injected. Source: Raft paper, section 5; Raft thesis, 4, 6.4 and 9.6. */
+export const CORRECT_RAFT_HOOKS: RaftHooks = {
+  answersOldTerms: true,
+  majority: (voters) => (voters >> 1) + 1,
+  grantsVote: ({ from, ownVote, leader, isFuturePreVote, last, ownLast }) => {
+    const isFree = ownVote === from || (ownVote === 0 && leader === 0) || isFuturePreVote
+    const isUpToDate =
+      last.term > ownLast.term || (last.term === ownLast.term && last.index >= ownLast.index)
+    return isFree && isUpToDate
+  },
+  isLeased: ({ checkQuorum, leader, electionElapsed, electionTicks, isTransfer }) =>
+    !isTransfer && checkQuorum && leader !== 0 && electionElapsed < electionTicks,
+  mayCampaign: (hasUnappliedConfChange) => !hasUnappliedConfChange,
+  mayCommit: (entryTerm, currentTerm) => entryTerm === currentTerm,
+  validateConfChange: ({ pendingIndex, applied, isJoint, wantsToLeaveJoint }) => {
+    if (pendingIndex > applied) return 'unapplied'
+    if (isJoint === wantsToLeaveJoint) return 'accept'
+    return isJoint ? 'leave-joint-first' : 'not-joint'
+  },
+  mayLeaveJoint: (applied, pendingIndex) => applied >= pendingIndex,
+  mayRead: (committedTerm, currentTerm) => committedTerm === currentTerm,
+  waitsForDisk: (kind) => kind === 'app-resp' || kind === 'vote-resp' || kind === 'pre-vote-resp',
+  applicableUpTo: (committed, stable, isAsynchronous) =>
+    isAsynchronous ? Math.min(committed, stable) : committed,
+  appendFits: (ownTerm, claimedTerm) => ownTerm === claimedTerm,
+  maySendSnapshot: (isRecentlyActive) => isRecentlyActive,
+  acceptsSnapshot: (snapshotIndex, committed, isListed) => snapshotIndex > committed && isListed,
+  keepsLeading: (isQuorumActive) => isQuorumActive,
+}
