@@ -2,7 +2,9 @@
 export type Severity = 'error' | 'warning'
 
 /** The values that an issue is about, such as the unknown key and the suggested one. */
-export type IssueData = Readonly<Record<string, string | number | readonly string[]>>
+export type IssueData = Readonly<
+  Record<string, string | number | boolean | null | readonly string[]>
+>
 
 /** Replaces whole lines of a text. */
 export interface TextEdit {

@@ -134,7 +134,8 @@ function notStarted(facts: RunFacts): readonly Of<'not-started'>[] {
   for (const flaw of flaws) {
     const isLeftOut =
       /_(?:UNKNOWN_KEY|WRONG_TYPE)$/.test(flaw.code) && wantsEtcd(facts, flaw.machine)
-    const isOfEtcd = NEVER_STARTED.test(flaw.code) && /etcd/.test(flaw.message)
+    const isOfEtcd =
+      NEVER_STARTED.test(flaw.code) && /etcd/.test(String(flaw.data.unit ?? flaw.data.value))
     if (isOfEtcd || (isLeftOut && now - flaw.at >= TIMEOUT_US)) note(flaw.machine, flaw, '')
   }
   return [...first.values()]

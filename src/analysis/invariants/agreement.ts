@@ -115,7 +115,14 @@ export function agreementOn({ name, claim, kind, read, tell }: Matter): Invarian
     const slot = index & (WINDOW - 1)
     const said = tell(`${places.machines[slot]} and ${machine}`, index)
     const causes = causesOf(places.seqs[slot] ?? 0, seq)
-    return { invariant: name, claim: said, at: t, seq, causes }
+    return {
+      invariant: name,
+      claim: said,
+      data: { machines: [places.machines[slot] ?? machine, machine], index },
+      at: t,
+      seq,
+      causes,
+    }
   }
   return {
     name,

@@ -204,6 +204,7 @@ function judge(
   return {
     invariant: 'committed-entries-stay',
     claim: `${machineOfKey(key)} commits another entry (term ${term}) at index ${index} than was committed there before (term ${before}).`,
+    data: { machines: [machineOfKey(key)], term, index },
     at: recorded.t,
     seq: recorded.seq,
     causes: causesOf(seqAt(window, index), seq, shownBy, ...leaders),
@@ -232,6 +233,7 @@ function judgeCut(
   return {
     invariant: 'committed-entries-stay',
     claim: `${machineOfKey(key)} drops its log from index ${from} on, but counts it as committed up to ${last}.`,
+    data: { machines: [machineOfKey(key)], index: from },
     at: recorded.t,
     seq: recorded.seq,
     causes: causesOf(recorded.cause, recorded.seq),

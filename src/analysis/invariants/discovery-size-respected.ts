@@ -61,6 +61,7 @@ function fold(state: State, recorded: Recorded): Violation | undefined {
   return {
     invariant: 'exactly-size-members',
     claim: `${trouble} (token ${token}).`,
+    data: { machines: [...new Set([other ?? first.machine, machine])] },
     at: t,
     seq,
     causes: causesOf(first.seq, seq),

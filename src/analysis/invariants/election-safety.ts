@@ -8,7 +8,7 @@ import {
   followFoundings,
 } from './bootstrap-epochs.ts'
 import { causesOf, type Invariant, type Violation } from './invariant.ts'
-import { memberKey, sayTwo } from './running-members.ts'
+import { machineOfKey, memberKey, sayTwo } from './running-members.ts'
 
 /** Leaderships remembered per lineage; the oldest are forgotten. */
 const MAX_TERMS = 4096
@@ -111,6 +111,8 @@ function judge(
   return {
     invariant: 'one-leader-per-term',
     claim: `${sayTwo(other.member, member)} both became leader in term ${term} of cluster ${lineage}.`,
+    summary: `${sayTwo(other.member, member)} both became leader in term ${term}.`,
+    data: { machines: [other.member, member].map(machineOfKey), term },
     at: recorded.t,
     seq: recorded.seq,
     causes: causesOf(other.seq, seq, recorded.seq),

@@ -56,6 +56,7 @@ function fold(state: State, recorded: Recorded): Violation | undefined {
   return {
     invariant: 'indexes-increase',
     claim: `On ${machine} the change of ${event.key} has index ${event.index}, after ${before.index}.`,
+    data: { machines: [machine], index: event.index, keys: [event.key] },
     at: t,
     seq,
     causes: causesOf(before.seq, seq),

@@ -8,12 +8,30 @@ export type Heard = Recorded | Stamped<EtcdRoutine>
 /** What checks can ask for. */
 export type HeardKind = TraceEvent['kind'] | EtcdRoutine['kind']
 
+/** What a violation is about. Reports use it to select the events that led there. */
+export interface ViolationData {
+  readonly machines?: readonly string[]
+  /** A Raft term. */
+  readonly term?: number
+  /** An index of the Raft log or of the v2 store. */
+  readonly index?: number
+  /** A revision of the v3 store. */
+  readonly revision?: number
+  readonly keys?: readonly string[]
+  /** IDs of client requests. */
+  readonly requests?: readonly string[]
+}
+
 /** One breach of an invariant. */
 export interface Violation {
   /** Name of the invariant: "one-leader-per-term". */
   readonly invariant: string
   /** What is wrong, a whole sentence with names, terms and indexes. */
   readonly claim: string
+  /** `claim` without the details that only a reader of the trace needs. Absent if there are none. */
+  readonly summary?: string
+  /** The values that `claim` mentions. Every built-in invariant provides them. */
+  readonly data?: ViolationData
   readonly at: SimTime
   /** Number of the chronicled event at which it shows (of the last one before, for routine events). */
   readonly seq: number
@@ -108,9 +126,14 @@ class Running<S> implements RunningCheck {
 /** A breach that shows at an event. */
 export function violationAt(
   { seq, t }: Heard,
-  { invariant, claim, causes }: Pick<Violation, 'invariant' | 'claim' | 'causes'>,
+  {
+    invariant,
+    claim,
+    data,
+    causes,
+  }: Required<Pick<Violation, 'invariant' | 'claim' | 'data' | 'causes'>>,
 ): Violation {
-  return { invariant, claim, at: t, seq, causes: causesOf(...causes) }
+  return { invariant, claim, data, at: t, seq, causes: causesOf(...causes) }
 }
 
 /** Gives the numbers sorted, each once, without 0 (which stands for no event). */

@@ -34,6 +34,10 @@ export const leaseNeverEarly = ofMembers({
     const { ttlSeconds, sinceUs } = lifetime
     const leftUs = sinceUs + ttlSeconds * SECOND_US - event.clockUs
     if (leftUs <= 0) return undefined
-    return { text: `a lease of ${ttlSeconds} s ends ${leftUs} us before its time`, causes: [seq] }
+    return {
+      text: `a lease of ${ttlSeconds} s ends ${leftUs} us before its time`,
+      data: {},
+      causes: [seq],
+    }
   },
 })

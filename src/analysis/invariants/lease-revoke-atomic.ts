@@ -25,6 +25,10 @@ export const leaseKeysTogether = ofMembers({
     const left = [...leases].filter(([, lease]) => lease === event.ends).map(([key]) => key)
     if (left.length === 0) return undefined
     for (const key of left) leases.delete(key)
-    return { text: `the key ${left[0]} stays when its lease ends`, causes: [seq] }
+    return {
+      text: `the key ${left[0]} stays when its lease ends`,
+      data: { keys: left },
+      causes: [seq],
+    }
   },
 })

@@ -154,6 +154,7 @@ function compareAll(
     return {
       invariant: 'logs-match',
       claim: `The logs of ${sayTwo(other.member, member)} both have index ${index} of term ${term}, but ${difference}.`,
+      data: { machines: [other.member, member].map(machineOfKey), term, index },
       at: recorded.t,
       seq: recorded.seq,
       causes: causesOf(seqAt(other.window, index), seqAt(log.window, index), shownBy, ...leaders),

@@ -54,6 +54,7 @@ function fold(state: State, recorded: Recorded): Violation | undefined {
   return {
     invariant: 'one-founder-per-token',
     claim: `${machine} starts a cluster under token ${token}, which ${first.machine} started before.`,
+    data: { machines: [machine, first.machine] },
     at: recorded.t,
     seq: recorded.seq,
     causes: causesOf(first.seq, ...trailOf(state.trails, machine), recorded.seq),

@@ -140,6 +140,14 @@ function violationOf(
   return {
     invariant: 'one-cluster-per-token',
     claim: `Two clusters live under token ${one.token}: one started by ${sayLineage(one)}, one started by ${sayLineage(two)}.`,
+    summary: `Two clusters live under token ${one.token}: one started by ${one.founder}, one started by ${two.founder}.`,
+    data: {
+      machines: [
+        ...new Set(
+          [one, two].flatMap(({ founder, alive }) => [founder, ...[...alive].map(machineOfKey)]),
+        ),
+      ],
+    },
     at: recorded.t,
     seq: recorded.seq,
     causes: causesOf(

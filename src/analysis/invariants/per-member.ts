@@ -1,4 +1,10 @@
-import { type Heard, type HeardKind, type Invariant, violationAt } from './invariant.ts'
+import {
+  type Heard,
+  type HeardKind,
+  type Invariant,
+  type ViolationData,
+  violationAt,
+} from './invariant.ts'
 import {
   cloneResidents,
   createResidents,
@@ -12,6 +18,7 @@ import {
 /** What is wrong on a machine, as words behind its name, and the events that show it. */
 export interface Breach {
   readonly text: string
+  readonly data: Omit<ViolationData, 'machines'>
   readonly causes: readonly number[]
 }
 
@@ -56,8 +63,13 @@ export function ofMembers<M>(about: MemberClaim<M>): Invariant<MemberStates<M>> 
       members.set(key, member)
       const breach = judge(member, heard)
       if (breach === undefined) return undefined
-      const { text, causes } = breach
-      return violationAt(heard, { invariant: name, claim: `On ${machine} ${text}.`, causes })
+      const { text, data, causes } = breach
+      return violationAt(heard, {
+        invariant: name,
+        claim: `On ${machine} ${text}.`,
+        data: { machines: [machine], ...data },
+        causes,
+      })
     },
   }
 }

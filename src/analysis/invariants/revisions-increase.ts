@@ -17,6 +17,10 @@ export const revisionsIncrease = ofMembers({
     const { last, seq: before } = member
     Object.assign(member, { last: event.revision, seq })
     if (event.revision > last) return undefined
-    return { text: `revision ${event.revision} came after ${last}`, causes: [before, seq] }
+    return {
+      text: `revision ${event.revision} came after ${last}`,
+      data: { revision: event.revision },
+      causes: [before, seq],
+    }
   },
 })

@@ -24,5 +24,10 @@ function fold(_: null, heard: Heard): Violation | undefined {
   const how =
     dueUs === null ? 'although it was to live for ever' : `${dueUs - clockUs} us before its time`
   const claim = `On ${machine} the key ${key} expired ${how}.`
-  return violationAt(heard, { invariant: 'ttl-never-early', claim, causes: [seq] })
+  return violationAt(heard, {
+    invariant: 'ttl-never-early',
+    claim,
+    data: { machines: machine === null ? [] : [machine], keys: [key] },
+    causes: [seq],
+  })
 }

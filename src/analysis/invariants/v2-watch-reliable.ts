@@ -7,7 +7,13 @@ import {
   judgeChange,
   type Watch,
 } from './expected-watch-events.ts'
-import { type Heard, type Invariant, type Violation, violationAt } from './invariant.ts'
+import {
+  type Heard,
+  type Invariant,
+  type Violation,
+  type ViolationData,
+  violationAt,
+} from './invariant.ts'
 import {
   cloneResidents,
   createResidents,
@@ -82,8 +88,13 @@ function fold(state: State, heard: Heard): Violation | undefined {
   const changes = changesOf(state, showName(state.residents, machine, event.name))
   const claim = judge(changes, heard)
   if (claim === undefined) return undefined
-  const { text, causes } = claim
-  return violationAt(heard, { invariant: NAME, claim: `On ${machine} ${text}.`, causes })
+  const { text, data, causes } = claim
+  return violationAt(heard, {
+    invariant: NAME,
+    claim: `On ${machine} ${text}.`,
+    data: { machines: [machine], ...data },
+    causes,
+  })
 }
 
 function changesOf({ members }: State, member: string): Changes {
@@ -97,6 +108,7 @@ function changesOf({ members }: State, member: string): Changes {
 /** What is wrong, and the events that show it. */
 interface Breach {
   readonly text: string
+  readonly data: Omit<ViolationData, 'machines'>
   readonly causes: readonly number[]
 }
 
@@ -117,7 +129,11 @@ function judge(changes: Changes, { event, seq }: Heard): Breach | undefined {
     case 'watch.refused': {
       const { from, index } = event
       if (from <= index - HISTORY_CAPACITY) return undefined
-      return { text: `changes from ${from} on are refused at ${index}`, causes: [seq] }
+      return {
+        text: `changes from ${from} on are refused at ${index}`,
+        data: { index: from },
+        causes: [seq],
+      }
     }
     case 'watch.told':
       return takeTold(changes, event.told, seq)
@@ -153,7 +169,11 @@ function findOwed({ watches }: Changes): Breach | undefined {
     watches.delete(id)
     const [first] = owed
     const text = `who waits for ${key} was not told of change ${first?.index} of ${first?.key}`
-    return { text, causes: [seq, first?.seq ?? 0] }
+    return {
+      text,
+      data: first === undefined ? { keys: [key] } : { keys: [key, first.key], index: first.index },
+      causes: [seq, first?.seq ?? 0],
+    }
   }
   return undefined
 }
@@ -183,7 +203,7 @@ function takeTold(
 
 function sayUnasked({ key, seq }: Watch, index: number, at: number): Breach {
   const text = `who waits for ${key} was told of change ${index}, out of turn or for nothing`
-  return { text, causes: [seq, at] }
+  return { text, data: { keys: [key], index }, causes: [seq, at] }
 }
 
 function beginWatch(changes: Changes, began: WatchBegan, seq: number): Breach | undefined {
@@ -195,5 +215,5 @@ function beginWatch(changes: Changes, began: WatchBegan, seq: number): Breach | 
   )
   if (missed === undefined) return undefined
   const text = `who asks for ${key} from ${from} on is not told of change ${missed.index}`
-  return { text, causes: [missed.seq, seq] }
+  return { text, data: { keys: [key], index: missed.index }, causes: [missed.seq, seq] }
 }

@@ -121,7 +121,11 @@ function takeTold(
   if (isRight) return undefined
   watchers.delete(id)
   const text = `who watches ${began.key} was told of revision ${first} out of turn or for nothing`
-  return { text, causes: [seq] }
+  return {
+    text,
+    data: { keys: [began.key], ...(first === undefined ? {} : { revision: first }) },
+    causes: [seq],
+  }
 }
 
 /**
@@ -154,7 +158,11 @@ function settle(
     if (missed === undefined || missed.modRevision > revision) continue
     watchers.delete(number)
     const text = `who watches ${watcher.began.key} was not told of revision ${missed.modRevision}`
-    return { text, causes: [seq] }
+    return {
+      text,
+      data: { keys: [watcher.began.key], revision: missed.modRevision },
+      causes: [seq],
+    }
   }
   return undefined
 }

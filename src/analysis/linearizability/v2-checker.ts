@@ -1,4 +1,5 @@
 import { cloneStore, createStore, digestStore, type Store } from '../../etcd/v2store/store.ts'
+import type { ViolationData } from '../invariants/invariant.ts'
 import { Sightings } from './observed-values.ts'
 import type { ClientHistory, ClientOperation, KnownChange } from './v2-history.ts'
 import {
@@ -18,7 +19,12 @@ export type Linearizability =
   /** `operations`: how many answers were put in order. */
   | { readonly kind: 'linearizable'; readonly operations: number }
   /** `claim`: what fits no order, a whole sentence. */
-  | { readonly kind: 'violated'; readonly claim: string; readonly operation: string }
+  | {
+      readonly kind: 'violated'
+      readonly claim: string
+      readonly operation: string
+      readonly data?: ViolationData
+    }
   /** Too many orders were left to try. */
   | { readonly kind: 'undecided'; readonly steps: number }
 
@@ -128,7 +134,8 @@ function findTooEarly({ known, endedBy }: Plan): Linearizability | undefined {
     if (asked.isLocal || operation.calledAt <= (endedBy[place + 1] ?? Infinity)) continue
     const later = known.slice(place + 1).find((one) => one.operation.endedAt < operation.calledAt)
     const claim = `${sayOperation(operation)} took effect at index ${index}, before ${later?.operation.id}, which had been answered when it was made.`
-    return { kind: 'violated', claim, operation: operation.id }
+    const requests = later === undefined ? [operation.id] : [operation.id, later.operation.id]
+    return { kind: 'violated', claim, operation: operation.id, data: { index, requests } }
   }
   return undefined
 }
@@ -151,15 +158,15 @@ function search(plan: Plan, maxSteps: number): Linearizability {
       return { kind: 'linearizable', operations: plan.known.length }
     }
   }
-  const { claim, operation } = work.furthest
-  return { kind: 'violated', claim, operation }
+  const { claim, operation, data } = work.furthest
+  return { kind: 'violated', claim, operation, data }
 }
 
 class Search {
   readonly branches: Branch[] = [{ store: createStore('3.4'), next: 0, used: [] }]
   steps = 0
   /** Why the way that led furthest ended. */
-  furthest = { place: -1, claim: '', operation: '' }
+  furthest = { place: -1, claim: '', operation: '', data: {} as ViolationData }
   private readonly seen = new Set<string>()
   private readonly plan: Plan
 
@@ -179,7 +186,7 @@ class Search {
         branch.next += 1
       } else if (known.index <= store.index) {
         const claim = `${sayOperation(known.operation)} made change ${known.index}, which another made, too.`
-        return this.fail(branch, known, claim)
+        return this.fail(branch, known, claim, {})
       } else if (!this.fill(branch, known)) return false
     }
   }
@@ -190,7 +197,7 @@ class Search {
     const meaning = meaningOfResult(carryOutAsked(store, known.asked), known.asked.isSilent)
     if (meaning === known.meaning && store.index === known.index) return true
     const claim = `${sayOperation(known.operation)} was answered ${known.meaning} at index ${known.index}, where one key space says ${meaning}.`
-    return this.fail(branch, known, claim)
+    return this.fail(branch, known, claim, { index: known.index })
   }
 
   /** Makes the next change, of which no answer tells; false when the way ends or forks here. */
@@ -210,7 +217,7 @@ class Search {
     if (this.branches.length > before) return false
     const { action, key } = change
     const claim = `Nobody can have asked for change ${store.index + 1} (${action} ${key}).`
-    return this.fail(branch, known, claim)
+    return this.fail(branch, known, claim, { keys: [key] })
   }
 
   /** Whether another way has led to the same state: it does not matter in which order. */
@@ -269,8 +276,13 @@ class Search {
     }
   }
 
-  private fail({ next: place }: Branch, { operation }: Known, claim: string): false {
-    if (place > this.furthest.place) this.furthest = { place, claim, operation: operation.id }
+  private fail(
+    { next: place }: Branch,
+    { operation }: Known,
+    claim: string,
+    data: ViolationData,
+  ): false {
+    if (place > this.furthest.place) this.furthest = { place, claim, operation: operation.id, data }
     return false
   }
 }

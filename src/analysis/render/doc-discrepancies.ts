@@ -19,12 +19,16 @@ export interface Difference {
   readonly statement: string
   /** What etcd 0.4.9 really does, in our own words. */
   readonly real: string
+  /** Whether etcd behaves as stated, so that `real` only adds detail. */
+  readonly isConfirmed?: boolean
 }
 
 /** A note below a step. */
 export interface StepNote {
   readonly label: string
   readonly text: string
+  /** Whether the note says where etcd contradicts the document. */
+  readonly isCorrection?: boolean
 }
 
 type Statement = Omit<Difference, 'document' | 'section'>
@@ -33,6 +37,7 @@ const TIMELINE: readonly Statement[] = [
   {
     step: 1,
     statement: 'Every machine gets the same user-data.',
+    isConfirmed: true,
     real: 'True. Only names and addresses differ; whoever asks first leads.',
   },
   {
@@ -53,6 +58,7 @@ const TIMELINE: readonly Statement[] = [
   {
     step: 5,
     statement: 'The second machine connects and follows.',
+    isConfirmed: true,
     real: 'True: four calls to port 7001, and it follows about 10 ms later. Its log arrives with the next append.',
   },
   {
@@ -63,6 +69,7 @@ const TIMELINE: readonly Statement[] = [
   {
     step: 7,
     statement: 'One leader and two followers: the cluster is complete.',
+    isConfirmed: true,
     real: 'True.',
   },
 ]
@@ -72,18 +79,21 @@ const EXISTING: readonly Statement[] = [
     step: 1,
     isShownBy: ({ kind }) => kind === 'discovery.registered',
     statement: 'A machine with the same URL joins a running cluster by itself.',
+    isConfirmed: true,
     real: 'True up to nine active members; later machines run as standbys, which redirect clients and take no part in Raft.',
   },
   {
     step: 2,
     isShownBy: ({ kind }) => kind === 'cluster.join-accepted',
     statement: 'New machines see that a cluster exists and join through one listed address.',
+    isConfirmed: true,
     real: 'True. Members keep a list of everybody registered, not of the healthy: a dead one counts for the quorum until it is removed after 30 minutes.',
   },
   {
     step: 3,
     isShownBy: ({ kind }) => kind === 'store.expired' || kind === 'discovery.heartbeat-sent',
     statement: 'Addresses are dropped after seven days.',
+    isConfirmed: true,
     real: 'True for addresses, which a running process renews every 21 hours; "_state" never expires.',
   },
   {
@@ -96,6 +106,7 @@ const EXISTING: readonly Statement[] = [
     step: 5,
     isShownBy: (event) => event.kind === 'discovery.refused' && event.reason === 'no-peer-listed',
     statement: 'A URL without addresses belongs to a dead cluster and is of no use any more.',
+    isConfirmed: true,
     real: 'True, but the refused machine has registered itself first: the next one finds that address, and fails by trying it.',
   },
 ]
@@ -105,24 +116,28 @@ const STALE: readonly Statement[] = [
     step: 1,
     isShownBy: ({ kind }) => kind === 'discovery.state-found',
     statement: 'Under a used URL a new machine takes itself for a newcomer to an old cluster.',
+    isConfirmed: true,
     real: 'True: "_state" exists, so it never founds.',
   },
   {
     step: 2,
     isShownBy: (event) => event.kind === 'discovery.refused' && event.reason === 'no-peer-answers',
     statement: 'It tries every old address in vain and gives up.',
+    isConfirmed: true,
     real: 'True: three rounds with 2 to 4 s between them, then exit code 1. The unit starts it again ten seconds later, and each try renews its own entry.',
   },
   {
     step: 3,
     isShownBy: ({ kind }) => kind === 'cluster.join-failed' || kind === 'cluster.founded',
     statement: 'A full outage looks like a partition, so it must not found a new cluster.',
+    isConfirmed: true,
     real: 'True. etcd says nothing of stale tokens: it cannot know.',
   },
   {
     step: 4,
     isShownBy: ({ kind }) => kind === 'dial.barred',
     statement: 'curl to each listed address, from each machine, rules out a firewall.',
+    isConfirmed: true,
     real: 'True. In the log a rule that drops looks like a dead machine, and one that refuses like a machine without etcd.',
   },
 ]
@@ -132,6 +147,7 @@ const INVALID: readonly Statement[] = [
     step: 1,
     isShownBy: ({ kind }) => kind === 'config.rejected',
     statement: 'User-data that is not valid is not applied.',
+    isConfirmed: true,
     real: 'True for all of it: no unit file is written and etcd is never started.',
   },
   {
@@ -153,6 +169,7 @@ const OVERVIEW: readonly Statement[] = [
     step: 1,
     isShownBy: ({ kind }) => kind === 'config.applied',
     statement: 'A cloud-config with a fresh and unique token is all that a machine needs.',
+    isConfirmed: true,
     real: 'True. But whatever stands in the place of the token is applied, too: the service then answers 404, and etcd ends.',
   },
   {
@@ -168,6 +185,7 @@ const COMMUNICATING: readonly Statement[] = [
     step: 1,
     isShownBy: ({ kind }) => kind === 'discovery.refused',
     statement: 'Without a way to the public service discovery does not work.',
+    isConfirmed: true,
     real: 'True for a new machine: two tries, 0.4 s when refused and 2.4 s in silence, then exit code 1. The unit tries again ten seconds later.',
   },
   {
@@ -183,12 +201,14 @@ const PEER_ADDRESSES: readonly Statement[] = [
     step: 1,
     isShownBy: ({ kind }) => kind === 'discovery.registered',
     statement: 'Each etcd hands in its peer address, which all the others must be able to reach.',
+    isConfirmed: true,
     real: 'True. Neither the service nor etcd tries it before it is given to others.',
   },
   {
     step: 2,
     isShownBy: ({ kind }) => kind === 'dial.barred',
     statement: 'A private address does not work between two regions.',
+    isConfirmed: true,
     real: 'True, and worse: that of the first machine keeps all others out, that of the second freezes the cluster, that of the third is a member that never gets an entry.',
   },
 ]
@@ -205,6 +225,7 @@ const OWN_SERVICE: readonly Statement[] = [
     step: 2,
     isShownBy: (event) => event.kind === 'http.answered' && event.status === 307,
     statement: 'A cluster of etcd is all that such a service needs.',
+    isConfirmed: true,
     real: 'True: the URL is http://host:4001/v2/keys/ and any path. Followers redirect writes to the leader, and the client goes there.',
   },
 ]
@@ -253,13 +274,13 @@ export function explainSteps(
     )
     if (difference === undefined) return []
     left.delete(difference)
-    const { section, step, statement, real } = difference
+    const { section, step, statement, real, isConfirmed = false } = difference
     // The first note says which document it is.
     const place = isNamed ? '' : `${difference.document}, `
     isNamed = true
     return [
       { label: 'document', text: `${place}"${section}", ${step}: ${statement}` },
-      { label: 'really', text: real },
+      { label: 'really', text: real, isCorrection: !isConfirmed },
     ]
   })
 }

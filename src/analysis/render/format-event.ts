@@ -1,6 +1,7 @@
 import { saySpan } from '../../base/text/format-time.ts'
 import { unreachable } from '../../base/unreachable.ts'
 import type { RefusalReason } from '../../etcd/discovery/event.ts'
+import { describeWarning } from '../../machine/lint/messages.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
 import type { Recorded, TraceEvent } from '../../world/trace/event.ts'
 import { sayClockChange, sayFaultEnd, sayIntervention } from './format-action.ts'
@@ -153,7 +154,7 @@ function sayMore(event: More): string {
     case 'config.rejected':
       return `user-data rejected at line ${event.line}: ${event.message}`
     case 'config.flawed':
-      return `user-data is not what was meant at line ${event.line}: ${event.message}`
+      return `user-data is not what was meant at line ${event.line}: ${describeWarning(event).message}`
     case 'datasource.awaited':
       return `${event.unit} waits for ${event.sources.join(' or ')}`
     case 'datasource.failed':

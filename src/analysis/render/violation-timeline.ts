@@ -2,12 +2,14 @@ import { sayMoment } from '../../base/text/format-time.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Recorded } from '../../world/trace/event.ts'
 import type { EventPattern } from '../../world/trace/pattern.ts'
+import type { ViolationData } from '../invariants/invariant.ts'
 import { describe } from './format-event.ts'
 
 /** What was broken, as far as the way to it is concerned. */
 export interface BrokenClaim {
   /** A whole sentence with names, terms and indexes. */
   readonly claim: string
+  readonly data?: ViolationData
   readonly at: SimTime
   /** Numbers of the events that together show it; empty when only the sentence does. */
   readonly causes: readonly number[]
@@ -45,34 +47,14 @@ const WEIGHTS: Readonly<Partial<Record<Recorded['event']['kind'], number>>> = {
   'client.answered': 0,
 }
 
-/** The term, index or name of a request that a sentence speaks of. */
-interface Mentioned {
-  readonly term: number | undefined
-  readonly index: number | undefined
-  readonly words: ReadonlySet<string>
-  /** Keys, such as `/lock`. */
-  readonly keys: readonly string[]
-}
-
-function mentionedIn(claim: string): Mentioned {
-  const numberAfter = (word: string): number | undefined => {
-    const found = new RegExp(`\\b${word} (\\d+)`).exec(claim)?.[1]
-    return found === undefined ? undefined : Number(found)
-  }
-  const words = new Set(claim.match(/[\w-]+/g) ?? [])
-  const keys = claim.match(/(?<![\w:/.])\/\w[\w/-]*/g) ?? []
-  return { term: numberAfter('term'), index: numberAfter('index'), words, keys }
-}
-
 /**
  * The events that led to a broken rule, in their order, five to eight where there are so many: those that show it,
  * and of everything before them what is about the same machines, term, entry or request.
  */
 function courseOf(
   events: Iterable<Recorded>,
-  { claim, at, causes }: BrokenClaim,
+  { data = {}, at, causes }: BrokenClaim,
 ): readonly CourseStep[] {
-  const mentioned = mentionedIn(claim)
   const shown = new Set(causes)
   const weighed: { readonly recorded: Recorded; readonly weight: number }[] = []
   const kinds = new Set<string>()
@@ -84,7 +66,7 @@ function courseOf(
     const kind = `${recorded.event.kind} ${recorded.machine}`
     const isShown = shown.has(recorded.seq) && !kinds.has(kind)
     if (isShown) kinds.add(kind)
-    const weight = isShown ? 1000 : weightOf(recorded, mentioned)
+    const weight = isShown ? 1000 : weightOf(recorded, data)
     if (weight > 0) weighed.push({ recorded, weight })
   }
   // Of what matters alike, the latest.
@@ -103,28 +85,30 @@ function courseOf(
 /** What belongs to every run, or mends something. */
 const UNTOLD: ReadonlySet<string> = new Set(['request', 'find', 'start', 'boot', 'heal', 'resume'])
 
-function weightOf({ machine, event }: Recorded, { term, index, words, keys }: Mentioned): number {
+function weightOf({ machine, event }: Recorded, data: ViolationData): number {
+  const { term, index, machines = [], keys = [], requests = [] } = data
   const usual = WEIGHTS[event.kind]
   if (usual === undefined) return 0
   if (event.kind === 'process.exited' && event.program !== 'etcd') return 0
   if (event.kind === 'intervention.applied') {
     const { kind } = event.does
     if (UNTOLD.has(kind)) return 0
-    const isAbout = JSON.stringify(event.does)
-      .match(/[\w-]+/g)
-      ?.some((word) => words.has(word))
-    return usual + (isAbout === true ? 15 : 0)
+    const action = JSON.stringify(event.does)
+    const isAbout = machines.some((name) => action.includes(JSON.stringify(name)))
+    return usual + (isAbout ? 15 : 0)
   }
-  // A request's own story is told if the sentence names it, and only then.
+  // Requests are shown only if the violation names them or a key that they write.
   if (event.kind === 'client.called') {
     const isOfKey = event.method !== 'GET' && keys.some((key) => event.url.includes(key))
-    return words.has(event.id) ? 900 : isOfKey ? 30 : 0
+    return requests.includes(event.id) ? 900 : isOfKey ? 30 : 0
   }
-  if (event.kind === 'client.answered') return words.has(event.id) ? 900 : 0
+  if (event.kind === 'client.answered') return requests.includes(event.id) ? 900 : 0
   const isOfTerm = 'term' in event && event.term === term
   const isOfIndex = 'index' in event && event.index === index
   if (usual === 0 && !isOfIndex) return 0
-  const isOfMachine = machine !== null && words.has(machine)
+  // Whoever votes in the term is involved, too.
+  const isVoter = isOfTerm && event.kind === 'raft.voted'
+  const isOfMachine = isVoter || (machine !== null && machines.includes(machine))
   return usual + (isOfTerm ? 20 : 0) + (isOfIndex ? 30 : 0) + (isOfMachine ? 10 : 0)
 }
 

@@ -12,13 +12,13 @@ import {
 import { loneByte } from './utf8.ts'
 import { misindented } from './yaml-indentation.ts'
 
-/** Orders mistakes as a reader meets them: by line, column, code and text. */
+/** Orders issues by line, column, code and data. The wording plays no part. */
 export function compareIssues(a: Issue, b: Issue): number {
   return (
     (a.line ?? 0) - (b.line ?? 0) ||
     (a.column ?? 0) - (b.column ?? 0) ||
     compareText(a.code, b.code) ||
-    compareText(a.message, b.message)
+    compareText(JSON.stringify(a.data ?? {}), JSON.stringify(b.data ?? {}))
   )
 }
 

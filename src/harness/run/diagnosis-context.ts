@@ -29,11 +29,8 @@ export function createDiagnosisContext(
     ),
     mistakeIn(machine) {
       const { userData = null } = machines.find(({ name }) => name === machine) ?? {}
-      const findings = userData === null ? [] : lintUserData('user-data', userData)
-      const first = findings.find(({ severity }) => severity === 'error')
-      return first === undefined
-        ? undefined
-        : { line: first.line ?? 1, what: first.message, remedy: first.hint }
+      const issues = userData === null ? [] : lintUserData('user-data', userData)
+      return issues.find(({ severity }) => severity === 'error')
     },
     tokens: discovery?.tokens ?? [],
     service: discovery === null ? [] : [...discovery.names, discovery.ip],

@@ -1,4 +1,5 @@
 import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
+import type { ViolationData } from '../../analysis/invariants/invariant.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Repetition } from '../../sim/kernel/sink.ts'
 import type { Stamped, WorldSink } from '../../world/runtime/trace-record.ts'
@@ -13,6 +14,7 @@ import {
   mayCount,
 } from './assertions/claim-history.ts'
 import { foundNow, holdsNow } from './assertions/claim-state.ts'
+import { failureData } from './assertions/failure-data.ts'
 import { answersOf, sayAnswers } from './assertions/linearizable.ts'
 import { type Instead, insteadOf } from './assertions/update.ts'
 import type { RunView } from './run-view.ts'
@@ -25,6 +27,8 @@ export interface ExpectationResult {
   readonly at: SimTime | null
   /** What was found instead, in a few words; empty when it holds. */
   readonly found: string
+  /** The machines, keys and requests that a failure is about. Absent if it holds. */
+  readonly data?: ViolationData
   /** What would have held in its place; null when it holds, and for spans of time. */
   readonly instead: Instead | null
 }
@@ -209,6 +213,7 @@ function judge(watched: Watched, moment: Moment): ExpectationResult | null {
     holds,
     at: now,
     found: holds ? '' : say(),
+    ...(holds ? {} : { data: failureData(expectation.claims, view) }),
     instead: holds || 'from' in expectation.moment ? null : insteadOf(expectation.claims, view),
   })
   const needsAll = expectation.claims.some(isCostly)
@@ -230,7 +235,7 @@ function judge(watched: Watched, moment: Moment): ExpectationResult | null {
     case 'never':
       if (now < expectation.moment.from) return null
       if (holdsAll(watched, view, isLast))
-        return decide(false, () => cameTrue(watched, view, since))
+        return decide(false, () => cameTrue(watched, view, since, now))
       return isLast ? decide(true, () => '') : null
   }
 }
@@ -269,12 +274,12 @@ function holds(claim: Claim, counted: number, view: RunView): boolean {
 const isCostly = ({ kind }: Claim): boolean => kind === 'diagnosed' || kind === 'linearizable'
 
 /** What a claim found that should never have come true. */
-function cameTrue({ expectation }: Watched, view: RunView, since: string): string {
+function cameTrue({ expectation }: Watched, view: RunView, since: string, now: SimTime): string {
   const [claim] = expectation.claims
   if (claim === undefined) return 'it came true'
   if (!isHistory(claim)) return foundPresent(claim, view, since)
   return claim.kind === 'journal' || claim.kind === 'event'
-    ? `${foundTrue(claim, view)} ${since.replace(/^from (.*) on$/, 'at $1')}`
+    ? `${foundTrue(claim, view)} at ${sayTime(now)}`
     : foundTrue(claim, view)
 }
 

@@ -1,3 +1,5 @@
+import type { IssueData } from '../../base/errors.ts'
+
 /** What the readers of user-data tell. */
 export type ProvisioningEvent =
   | ConfigApplied
@@ -30,10 +32,8 @@ export interface ConfigFlawed {
   readonly code: string
   /** Line as an editor counts it, from 1; 0 when unknown. */
   readonly line: number
-  /** What is wrong, one whole sentence. */
-  readonly message: string
-  /** What to write instead, one whole sentence. */
-  readonly remedy: string
+  /** The `data` of the lint issue. The event has no text; `describeWarning` produces it. */
+  readonly data: IssueData
 }
 
 /** No datasource of a unit is there yet: it is looked for again. Told once per boot and unit. */

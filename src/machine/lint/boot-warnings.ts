@@ -3,6 +3,7 @@ import { classifyUserData, isButane } from '../cloudinit/user-data.ts'
 import type { DocumentFlaw } from '../cloudinit/user-data-source.ts'
 import { lintButane } from './butane.ts'
 import { lintUserData } from './lint.ts'
+import { matchRule } from './messages.ts'
 
 /**
  * What is wrong with user-data that a machine applies all the same, in file order: keys left out, a
@@ -26,15 +27,14 @@ const readFlaws = memoize((input: string): readonly DocumentFlaw[] => {
   const issues = isForButane
     ? lintButane('user-data', text, { datasource })
     : lintUserData('user-data', text, { datasource })
-  return issues.map(({ code, line = 0, message: what, hint: remedy }) => ({
-    kind: 'config.flawed',
-    code,
-    line,
-    message: what,
-    remedy,
-    variable: code === 'CLOUD_CONFIG_EMPTY_ADDRESS' ? variableIn(what) : null,
-  }))
+  return issues.map((issue) => {
+    const match = matchRule(issue)
+    return {
+      kind: 'config.flawed',
+      code: issue.code,
+      line: issue.line ?? 0,
+      data: issue.data ?? {},
+      variable: match?.rule === 'EMPTY_ADDRESS' ? match.data.variable : null,
+    }
+  })
 })
-
-const variableIn = (text: string): DocumentFlaw['variable'] =>
-  text.includes('$private_ipv4') ? 'private_ipv4' : 'public_ipv4'

@@ -1,5 +1,3 @@
-import type { IssueText } from '../../base/text/source.ts'
-import { quoteShort } from '../../base/text/source.ts'
 import type { Datasource } from '../cloudinit/datasource.ts'
 import { flagOf, structOf, structsOf, type TypedStruct, textOf } from '../cloudinit/decode.ts'
 import type { ButanePath } from '../ignition/butane-report.ts'
@@ -8,7 +6,8 @@ import { METADATA_FILES, METADATA_UNIT, metadataNames } from '../systemd/afterbu
 import { loadUnit, type UnitDefinition } from '../systemd/unit.ts'
 import { parseUnitFile } from '../systemd/unit-file.ts'
 import { hiddenPeers, unknownFlags } from './etcd-command.ts'
-import { type UnitTextAt, type UnitTrouble, warning } from './unit-issue.ts'
+import { lintWarning } from './messages.ts'
+import type { UnitTextAt, UnitTrouble } from './unit-issue.ts'
 
 /** What a Butane document is judged for. */
 export interface ButaneLintOptions {
@@ -71,8 +70,7 @@ function neverStarted(unit: TypedStruct, path: ButanePath): readonly UnitTrouble
   if (!isConfigured || unit.fields.has('enabled') || flagOf(unit, 'mask')) return []
   const name = textOf(unit, 'name')
   if (name !== 'etcd-member.service') return []
-  const message = `The drop-ins of ${name} are written, but nothing starts it.`
-  const text = warning('NEVER_STARTED', message, 'Add "enabled: true" to the unit.')
+  const text = lintWarning('NEVER_STARTED', { cause: 'not-enabled', unit: name })
   return [{ path, line: undefined, text }]
 }
 
@@ -84,15 +82,29 @@ export function textTroubles(text: string, path: ButanePath): readonly UnitTroub
   const ignored = parseUnitFile('', text).flatMap((line): UnitTrouble[] => {
     if (line.kind === 'assignment') return []
     const [, number = '1', problem = ''] = /^:(\d+): (.*)$/s.exec(line.warning) ?? []
-    return [{ path, line: firstJoined(lines, Number(number)), text: ignoredLine(problem) }]
+    return [
+      {
+        path,
+        line: firstJoined(lines, Number(number)),
+        text: lintWarning('IGNORED_LINE', { reason: problem }),
+      },
+    ]
   })
   const marked = lines.flatMap((line, at): UnitTrouble[] => {
     const found = PLACEHOLDER.exec(line)?.[0]
     if (found === undefined || /^\s*[#;]/.test(line)) return []
-    return [{ path, line: at + 1, text: placeholder(found) }]
+    return [
+      {
+        path,
+        line: at + 1,
+        text: lintWarning('TOKEN_PLACEHOLDER', { source: 'unit', value: found }),
+      },
+    ]
   })
   const blanks = lines.flatMap((line, at): UnitTrouble[] =>
-    /\\[ \t]+$/.test(line) ? [{ path, line: at + 1, text: BLANK_BEHIND }] : [],
+    /\\[ \t]+$/.test(line)
+      ? [{ path, line: at + 1, text: lintWarning('BLANK_BEHIND_BACKSLASH', {}) }]
+      : [],
   )
   return [...ignored, ...marked, ...blanks]
 }
@@ -111,10 +123,14 @@ function untold({ text, at }: UnitTextAt, told: readonly string[]): readonly Uni
     [...line.matchAll(/\$\{(COREOS_[A-Z0-9_]+)\}/g)].flatMap(([, name = '']): UnitTrouble[] => {
       if (seen.has(name)) return []
       seen.add(name)
-      const message = `Nobody sets ${name} on this platform: it becomes empty.`
-      const known = told.filter((variable) => /_(IP|HOSTNAME)/.test(variable)).join(', ')
-      const hint = told.length === 0 ? 'Write the address itself.' : `Use one of ${known}.`
-      return [{ path: at, line: position + 1, text: warning('UNKNOWN_VARIABLE', message, hint) }]
+      const known = told.filter((variable) => /_(IP|HOSTNAME)/.test(variable))
+      return [
+        {
+          path: at,
+          line: position + 1,
+          text: lintWarning('UNKNOWN_VARIABLE', { source: 'unit', variable: name, known }),
+        },
+      ]
     }),
   )
 }
@@ -130,49 +146,24 @@ function unwritten(
     ...(after.includes(METADATA_UNIT) ? [] : ['After']),
   ]
   if (lacks.length === 0) return []
-  const lines = lacks.map((key) => `"${key}=${METADATA_UNIT}"`).join(' and ')
-  const hint = `Write ${lines} in the section [Unit].`
   return texts.flatMap(({ text, at }) =>
     text.split('\n').flatMap((line, position): UnitTrouble[] => {
       const [, file = ''] = /^\s*EnvironmentFile=-?(\S+)/.exec(line) ?? []
       if (!METADATA_FILES.some((known) => known === file)) return []
-      const message = `${METADATA_UNIT} writes ${file}, and nothing makes it do so before ${name} starts.`
-      return [{ path: at, line: position + 1, text: warning('METADATA_UNWRITTEN', message, hint) }]
+      const data = { unit: name, writer: METADATA_UNIT, file, missing: lacks }
+      return [{ path: at, line: position + 1, text: lintWarning('METADATA_UNWRITTEN', data) }]
     }),
   )
 }
-
-function ignoredLine(problem: string): IssueText {
-  const message = `systemd ignores this line: ${problem.replace(/,? [Ii]gnoring( line)?\.?$/, '')}.`
-  const hint = /Unknown key '--/.test(problem)
-    ? 'End the line above with a backslash, and nothing behind it.'
-    : 'Correct the line, or remove it.'
-  return warning('IGNORED_LINE', message.replace('..', '.'), hint)
-}
-
-const placeholder = (found: string): IssueText =>
-  warning(
-    'TOKEN_PLACEHOLDER',
-    `The text still holds the placeholder ${quoteShort(found)} of the documentation.`,
-    'Put a fresh token in its place; `curl https://discovery.etcd.io/new?size=3` gives one.',
-  )
-
-const BLANK_BEHIND = warning(
-  'BLANK_BEHIND_BACKSLASH',
-  'A blank stands behind the backslash: the command ends here, and etcd starts without its flags.',
-  'Remove what stands behind the backslash.',
-)
 
 /** What shows only in the unit as a whole. */
 function wholeTroubles(definition: UnitDefinition, path: ButanePath): readonly UnitTrouble[] {
   const { name, loadError, commands, environment } = definition
   if (loadError !== null) {
-    const hint = /more than one ExecStart=/.test(loadError)
-      ? 'Write an empty "ExecStart=" before the new one.'
-      : 'Correct the settings that it names.'
+    const hasSeveralCommands = loadError.includes('more than one ExecStart=')
     const isMasked = loadError === `Unit ${name} is masked.`
-    const message = `systemd will not start ${name}: ${loadError.replace(/ Refusing\.$/, '')}`
-    return isMasked ? [] : [{ path, line: undefined, text: warning('UNIT_REFUSED', message, hint) }]
+    const data = { unit: name, reason: loadError, hasSeveralCommands }
+    return isMasked ? [] : [{ path, line: undefined, text: lintWarning('UNIT_REFUSED', data) }]
   }
   if (name !== 'etcd-member.service') return []
   const words = commands.flatMap((command) => command.words)
@@ -181,8 +172,12 @@ function wholeTroubles(definition: UnitDefinition, path: ButanePath): readonly U
     const variable = `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`
     // The wrapper takes the name's variable away when the flag is given.
     if (flag === 'name' || !environment.has(variable)) return []
-    const message = `The flag --${flag} and the variable ${variable} are both set: etcd does not start.`
-    const hint = `Remove the flag, and set ${variable} alone.`
-    return [{ path, line: undefined, text: warning('FLAG_AND_VARIABLE', message, hint) }]
+    return [
+      {
+        path,
+        line: undefined,
+        text: lintWarning('FLAG_AND_VARIABLE', { flag: `--${flag}`, variable }),
+      },
+    ]
   })
 }

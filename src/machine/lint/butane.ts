@@ -23,7 +23,7 @@ import {
 } from '../ignition/butane-report.ts'
 import { BUTANE, COMMON_FIELDS } from '../ignition/butane-schema.ts'
 import type { ButaneType } from '../ignition/butane-type.ts'
-import { findingOf } from './butane-entries.ts'
+import { entryIssue } from './butane-entries.ts'
 import { type ButaneLintOptions, unitTroubles } from './butane-units.ts'
 import { olderTranspiler } from './container-linux-config.ts'
 import { inFileOrder } from './issues.ts'
@@ -85,7 +85,7 @@ function lintDocument(linting: Linting): void {
     const mark = entryMark(document, entry)
     // What does not fit is as good as not there: that it is missing goes without saying.
     const isTold = misfits.some(({ at }) => at.index === mark.index)
-    if (!isTold && !isConsequence(entry, entries)) noteAt(linting, mark, findingOf(schema, entry))
+    if (!isTold && !isConsequence(entry, entries)) noteAt(linting, mark, entryIssue(schema, entry))
   }
   for (const trouble of unitTroubles(config, linting.options)) noteTrouble(linting, trouble)
 }

@@ -1,5 +1,6 @@
 import { nearestName } from '../../base/text/suggest.ts'
-import { type UnitTextAt, type UnitTrouble, warning } from './unit-issue.ts'
+import { lintWarning } from './messages.ts'
+import type { UnitTextAt, UnitTrouble } from './unit-issue.ts'
 
 /** A command that runs etcd itself, or by the wrapper of Flatcar. */
 const ETCD = /^\s*ExecStart=[-@:+!]*\S*\/etcd2?(?:-wrapper)?(?:\s|$)/
@@ -23,10 +24,8 @@ export const unknownFlags = (
   commandLines(text).flatMap(({ line, at }) =>
     [...line.matchAll(/(?:^|\s)--?([a-z][\w.-]*)/g)].flatMap(([, flag = '']): UnitTrouble[] => {
       if (known.includes(flag)) return []
-      const near = nearestName(flag, known)
-      const message = `etcd knows no flag --${flag}: it does not start.`
-      const hint = near === undefined ? 'Correct its name, or leave it out.' : `Write --${near}.`
-      return [{ path, line: at + 1, text: warning('UNKNOWN_FLAG', message, hint) }]
+      const data = { flag: `--${flag}`, suggestion: nearestName(flag, known) ?? null }
+      return [{ path, line: at + 1, text: lintWarning('UNKNOWN_FLAG', data) }]
     }),
   )
 
@@ -45,15 +44,14 @@ export function hiddenPeers(texts: readonly UnitTextAt[]): readonly UnitTrouble[
       [...line.matchAll(PEER_URLS)].flatMap(([, name = '', value = '']): UnitTrouble[] => {
         const isHidden = value.split(',').every((url) => LOOPBACK.test(url))
         if (!isHidden || /^\s*[#;]/.test(line)) return []
-        const flag = name.toLowerCase().replaceAll('_', '-')
-        const isListen = flag.startsWith('listen')
-        const message = isListen
-          ? `etcd listens for the other members on ${value}, where only its own machine can call it.`
-          : `The other members are told to call ${value}, which leads each of them to itself.`
-        const hint = isListen
-          ? 'Write http://0.0.0.0:2380, or the address of the machine.'
-          : 'Write the address at which the others reach the machine.'
-        return [{ path, line: at + 1, text: warning('LOOPBACK_ADDRESS', message, hint) }]
+        const flag = `--${name.toLowerCase().replaceAll('_', '-')}`
+        return [
+          {
+            path,
+            line: at + 1,
+            text: lintWarning('LOOPBACK_ADDRESS', { source: 'flag', flag, value }),
+          },
+        ]
       }),
     ),
   )

@@ -1,9 +1,7 @@
 import type { LibyamlNode } from '../../base/go/yaml-node.ts'
 import type { IssueText } from '../../base/text/source.ts'
+import { lintWarning } from './messages.ts'
 import { entriesOf, itemsOf, type Lint, note, textAt, valueAt } from './node.ts'
-
-/** The drop-in into which coreos-cloudinit writes the settings below `etcd` and `etcd2`. */
-const OWN_DROP_IN = '20-cloudinit.conf'
 
 /**
  * What to say of settings for an etcd that nothing starts, when the other one is started and has none: each reads
@@ -21,12 +19,7 @@ export function otherEtcd(
   const coreos = valueAt(lint, lint.document.root ?? undefined, 'coreos')
   const hasOwn = valueAt(lint, coreos, other) !== undefined
   if (!/^etcd2?$/.test(section) || hasOwn || !started.has(`${other}.service`)) return undefined
-  return {
-    severity: 'warning',
-    code: 'OTHER_ETCD',
-    message: `"${section}" is configured here, and ${other}.service is started, which does not read it: it runs without settings.`,
-    hint: `Write \`- name: ${section}.service\` in place of ${other}.service, or the settings of ${other} below "${other}".`,
-  }
+  return lintWarning('OTHER_ETCD', { section, started: other })
 }
 
 /** Notes that both etcds are started: they exclude each other, and the one that comes last stays. */
@@ -41,12 +34,15 @@ export function lintBothEtcds(lint: Lint, units: readonly LibyamlNode[]): void {
   if (last === undefined || first === names.at(-1)) return
   const coreos = valueAt(lint, lint.document.root ?? undefined, 'coreos')
   const idle = ['etcd', 'etcd2'].find((section) => valueAt(lint, coreos, section) === undefined)
-  note(lint, valueAt(lint, last, 'name')?.at ?? last.at, {
-    severity: 'warning',
-    code: 'BOTH_ETCDS',
-    message: `${first} and ${names.at(-1)} are both started, and each stops the other: ${names.at(-1)} stays, as it comes last.`,
-    hint: `Leave ${idle ?? 'etcd'}.service out${idle === undefined ? '' : `: it has no settings here`}.`,
-  })
+  note(
+    lint,
+    valueAt(lint, last, 'name')?.at ?? last.at,
+    lintWarning('BOTH_ETCDS', {
+      first: first ?? '',
+      last: names.at(-1) ?? '',
+      unconfigured: idle ?? null,
+    }),
+  )
 }
 
 /** Notes settings that stand in a drop-in, too, with another value: of two the later file counts. */
@@ -63,16 +59,17 @@ export function lintOverridden(lint: Lint, unit: LibyamlNode, name: string): voi
       const variable = `ETCD_${option.toUpperCase()}`
       const other = new RegExp(`\\b${variable}=([^"\\s]*)`).exec(text)?.[1]
       if (content === undefined || other === undefined || other === textAt(lint, value)) continue
-      const [winner, loser] =
-        file > OWN_DROP_IN
-          ? [`"${variable}=${other}"`, `"${written}" above`]
-          : [`"${written}" above`, `"${variable}=${other}"`]
-      note(lint, content.at, {
-        severity: 'warning',
-        code: 'SET_TWICE',
-        message: `${file} sets ${variable}, and so does "${written}" below "${section}": ${winner} counts, and ${loser} does not, as ${OWN_DROP_IN} comes ${file > OWN_DROP_IN ? 'before' : 'after'} it.`,
-        hint: `Say it once: leave ${variable} out of the drop-in.`,
-      })
+      note(
+        lint,
+        content.at,
+        lintWarning('SET_TWICE', {
+          dropIn: file,
+          variable,
+          value: other,
+          option: written,
+          section,
+        }),
+      )
     }
   }
 }
@@ -90,11 +87,6 @@ export function lintUnset(lint: Lint, units: readonly LibyamlNode[]): void {
     )
     const section = /^(etcd2?)\.service$/.exec(textAt(lint, name) ?? '')?.[1]
     if (name === undefined || section === undefined || !isStarted || isSet) continue
-    note(lint, name.at, {
-      severity: 'warning',
-      code: 'NO_SETTINGS',
-      message: `${section}.service is started without any settings: every machine that boots with this founds a cluster of its own.`,
-      hint: `Write a discovery URL and the machine's addresses below "${section}:".`,
-    })
+    note(lint, name.at, lintWarning('NO_SETTINGS', { started: section }))
   }
 }

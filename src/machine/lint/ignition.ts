@@ -5,9 +5,10 @@ import type { Datasource } from '../cloudinit/datasource.ts'
 import { type ButaneEntry, entryMark } from '../ignition/butane-report.ts'
 import { camelCase } from '../ignition/json.ts'
 import { readIgnition } from '../ignition/read.ts'
-import { valueFinding } from './butane-entries.ts'
+import { valueIssue } from './butane-entries.ts'
 import { unitTroubles } from './butane-units.ts'
 import { inFileOrder } from './issues.ts'
+import { lintWarning } from './messages.ts'
 
 /**
  * Everything in a configuration of Ignition that its writer should know, in file order.
@@ -46,8 +47,7 @@ const unreadable = (problem: string): IssueText => ({
 
 function textOf(entry: ButaneEntry): IssueText {
   if (entry.isKey === true) {
-    const message = `Ignition knows no key "${entry.path.at(-1)}" here: it is left out.`
-    return { severity: 'warning', code: 'UNKNOWN_KEY', message, hint: 'Correct or remove it.' }
+    return lintWarning('UNKNOWN_KEY', { format: 'ignition', key: String(entry.path.at(-1)) })
   }
-  return valueFinding(entry)
+  return valueIssue(entry)
 }

@@ -1,7 +1,6 @@
 import type { LibyamlNode } from '../../base/go/yaml-node.ts'
 import { resolveScalar } from '../../base/go/yaml-scalar.ts'
 import { followAlias } from '../../base/go/yaml-value.ts'
-import { quoteShort } from '../../base/text/source.ts'
 import { nearestName } from '../../base/text/suggest.ts'
 import {
   CLOUD_CONFIG,
@@ -10,7 +9,9 @@ import {
   type Schema,
   type StructSchema,
 } from '../cloudinit/schema.ts'
-import { entriesOf, itemsOf, type Lint, type LintEntry, note } from './node.ts'
+import { unknownKeyFix, wrongTypeFix } from './key-fixes.ts'
+import { lintWarning, UNIT_COMMANDS, type WrongType } from './messages.ts'
+import { entriesOf, itemsOf, type Lint, type LintEntry, note, placeOf } from './node.ts'
 
 /** Looks whether every key is known and every value fits its key. */
 export function lintKeys(lint: Lint): void {
@@ -23,10 +24,8 @@ export function lintKeys(lint: Lint): void {
   }
   if (found?.kind === 'scalar' && resolveScalar(found).kind === 'null') return
   note(lint, root.at, {
+    ...lintWarning('ROOT', { found: found?.kind === 'list' ? 'list' : 'text' }),
     severity: 'error',
-    code: 'ROOT',
-    message: `The document is a ${found?.kind === 'list' ? 'list' : 'text'}, not a map of keys: nothing of it is applied.`,
-    hint: 'Begin it with a key at the left margin, such as "coreos:".',
   })
 }
 
@@ -65,12 +64,7 @@ function lintStruct(lint: Lint, node: LibyamlNode, schema: StructSchema, path: s
 
 function lintList(lint: Lint, node: LibyamlNode, schema: ListSchema, path: string): void {
   for (const item of itemsOf(lint, node)) {
-    lintValue(
-      lint,
-      { name: '', written: 'the list element', key: item.at, value: item },
-      schema.of,
-      path,
-    )
+    lintValue(lint, { name: '', written: '', key: item.at, value: item }, schema.of, path)
   }
 }
 
@@ -97,127 +91,54 @@ const HOMES: readonly (readonly [string, StructSchema])[] = [...CLOUD_CONFIG.fie
   ([name, schema]) => (schema.kind === 'struct' ? [[name, schema] as const] : []),
 )
 
+/** At most this many known keys are listed for an unknown one. */
+const MAX_LISTED_KEYS = 8
+
 function unknownKey(lint: Lint, entry: LintEntry, schema: StructSchema, path: string): void {
   const { name, written, key } = entry
-  const where = path === '' ? 'at the top level' : `under "${path.replaceAll('.', ': ')}"`
   const home = HOMES.find(([, fields]) => fields.fields.has(name))?.[0]
-  const near = nearestName(written, [...schema.fields.keys()].map(dashed))
-  const isOfOldEtcd = path.endsWith('etcd2') && /^(?:peer_)?addr$/.test(name)
-  const hint = isOfOldEtcd
-    ? 'etcd 2 has URLs in its place: write "initial-advertise-peer-urls", "listen-peer-urls", "advertise-client-urls" and "listen-client-urls".'
-    : home !== undefined && path !== home
-      ? `Indent it, so that it stands below "${home}:".`
-      : near !== undefined
-        ? `Write "${near}" if that is meant.`
-        : `Remove it, or use one of ${[...schema.fields.keys()].map(dashed).slice(0, 8).join(', ')}.`
-  note(lint, key, {
-    severity: 'warning',
-    code: 'UNKNOWN_KEY',
-    message: `The key ${quoteShort(written)} is not known ${where}: it is silently left out.`,
-    hint,
-  })
+  const known = [...schema.fields.keys()].map((field) => field.replaceAll('_', '-'))
+  const data = {
+    format: 'cloud-config',
+    key: written,
+    path,
+    isOldAddress: path.endsWith('etcd2') && /^(?:peer_)?addr$/.test(name),
+    belongsUnder: home === undefined || home === path ? null : home,
+    suggestion: nearestName(written, known) ?? null,
+    known: known.slice(0, MAX_LISTED_KEYS),
+  } as const
+  const fix = unknownKeyFix(lint.source, placeOf(lint, key).line, data)
+  note(lint, key, { ...lintWarning('UNKNOWN_KEY', data), ...(fix && { fix }) })
 }
 
-const dashed = (name: string): string => name.replaceAll('_', '-')
-
 function duplicateKey(lint: Lint, { written, key }: LintEntry, schema: Schema): void {
-  if (schema.kind === 'struct') return
-  note(lint, key, {
-    severity: 'warning',
-    code: 'DUPLICATE_KEY',
-    message: `The key ${quoteShort(written)} stands here a second time; only the last one counts.`,
-    hint: 'Keep one of them.',
-  })
+  if (schema.kind !== 'struct') note(lint, key, lintWarning('DUPLICATE_KEY', { key: written }))
 }
 
 function etcd2Only(lint: Lint, { written, key }: LintEntry): void {
-  note(lint, key, {
-    severity: 'warning',
-    code: 'ETCD2_OPTION',
-    message: `The option ${quoteShort(written)} is one of etcd 2: etcd 0.4 does not know it.`,
-    hint: 'Move it to a section "etcd2:", or remove it.',
-  })
-}
-
-const TYPES: Readonly<Record<Schema['kind'], string>> = {
-  string: 'a text',
-  int: 'a whole number',
-  bool: 'true or false',
-  float64: 'a number',
-  struct: 'a map of keys',
-  list: 'a list',
-}
-
-const EXAMPLES: Readonly<Record<Schema['kind'], string>> = {
-  string: 'Write a text behind the colon, such as "10.10.10.1:4001".',
-  int: 'Write a number without quotes, such as 3.',
-  bool: 'Write true or false, without quotes.',
-  float64: 'Write a number without quotes, such as 1800.',
-  struct: 'Write keys on the lines below, each indented by two blanks more.',
-  list: 'Begin each element below with "- ", such as "- name: etcd.service".',
+  note(lint, key, lintWarning('ETCD2_OPTION', { option: written }))
 }
 
 function wrongType(lint: Lint, entry: LintEntry, schema: Schema, found: LibyamlNode): void {
-  note(lint, entry.key, {
-    severity: 'warning',
-    code: 'WRONG_TYPE',
-    message: `${sayName(entry)} must be ${TYPES[schema.kind]}, and is ${sayFound(found)}: it is silently left out.`,
-    hint: remedyFor(schema, found),
-  })
-}
-
-function remedyFor(schema: Schema, found: LibyamlNode): string {
-  const isTemplate = found.kind === 'map' && found.entries[0]?.key.kind === 'map'
-  if (isTemplate) {
-    return 'Put the value in the place of the template\'s "{{ }}", which nobody fills in here.'
+  const data = {
+    key: entry.name === '' ? null : entry.written,
+    expected: schema.kind,
+    element: schema.kind === 'list' ? schema.of.kind : null,
+    found: typeOf(found),
+    value: found.kind === 'scalar' ? found.text : '',
   }
-  if (schema.kind !== 'list' || schema.of.kind !== 'string') return EXAMPLES[schema.kind]
-  const first = found.kind === 'scalar' ? (found.text.split(',')[0] ?? '').trim() : ''
-  const example = first === '' || first.length > 40 ? 'docker' : first
-  return `Write each element on a line of its own, such as "- ${example}".`
+  const fix = wrongTypeFix(lint.source, placeOf(lint, entry.key).line, data)
+  note(lint, entry.key, { ...lintWarning('WRONG_TYPE', data), ...(fix && { fix }) })
 }
 
-const sayName = ({ name, written }: LintEntry): string =>
-  name === '' ? 'An element of the list' : `The value of ${quoteShort(written)}`
-
-function sayFound(found: LibyamlNode): string {
-  if (found.kind === 'list') return 'a list'
-  if (found.kind === 'map') return 'a map of keys'
-  if (found.kind !== 'scalar') return 'nothing'
-  return resolveScalar(found).kind === 'null' ? 'empty' : `the text ${quoteShort(found.text)}`
+function typeOf(node: LibyamlNode): WrongType['found'] {
+  if (node.kind === 'list') return 'list'
+  if (node.kind === 'map') return node.entries[0]?.key.kind === 'map' ? 'template' : 'map'
+  return node.kind === 'scalar' && resolveScalar(node).kind !== 'null' ? 'scalar' : 'null'
 }
 
-const COMMANDS = [
-  'start',
-  'stop',
-  'restart',
-  'reload',
-  'try-restart',
-  'reload-or-restart',
-  'reload-or-try-restart',
-]
-
-/** What may be written where a pattern decides. */
-const VALID: ReadonlyMap<string, string> = new Map([
-  ['permissions', 'octal digits in quotes, such as "0644"'],
-  ['encoding', 'base64 or gzip+base64, or leave it out'],
-  ['proxy', '"on", "off" or "readonly"'],
-  ['reboot_strategy', 'etcd-lock, reboot or "off"'],
-  ['window_start', 'a time, such as "Sun 4:00"'],
-  ['window_length', 'a duration, such as 1h30m'],
-])
-
-function invalidValue(lint: Lint, entry: LintEntry, valid: RegExp, text: string): void {
-  const isCommand = entry.name === 'command'
-  const near = isCommand ? nearestName(text, COMMANDS) : undefined
-  note(lint, entry.value.at, {
-    severity: 'error',
-    code: 'INVALID_VALUE',
-    message: isCommand
-      ? `No command of systemd is called ${quoteShort(text)}: applying stops there, and no later unit is started.`
-      : `The value ${quoteShort(text)} is not valid for ${quoteShort(entry.written)}.`,
-    hint: isCommand
-      ? `Write ${near === undefined ? `one of ${COMMANDS.join(', ')}` : `"${near}"`}.`
-      : `Write ${VALID.get(entry.name) ?? `one that matches ${valid.source}`}.`,
-  })
+function invalidValue(lint: Lint, entry: LintEntry, valid: RegExp, value: string): void {
+  const suggestion = entry.name === 'command' ? (nearestName(value, UNIT_COMMANDS) ?? null) : null
+  const data = { key: entry.written, value, pattern: valid.source, suggestion }
+  note(lint, entry.value.at, { ...lintWarning('INVALID_VALUE', data), severity: 'error' })
 }

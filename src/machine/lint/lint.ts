@@ -1,18 +1,13 @@
 import type { Issue } from '../../base/errors.ts'
 import { readLibyaml } from '../../base/go/yaml-parse.ts'
-import {
-  excerptAt,
-  type Place,
-  quoteShort,
-  type SourceText,
-  sourceText,
-} from '../../base/text/source.ts'
+import { excerptAt, type Place, type SourceText, sourceText } from '../../base/text/source.ts'
 import type { Datasource } from '../cloudinit/datasource.ts'
 import { classifyUserData, isIgnitionText, openUserData } from '../cloudinit/user-data.ts'
 import { lintEtcd } from './etcd.ts'
 import { lintIgnition } from './ignition.ts'
 import { cloudConfigIssueAt, inFileOrder } from './issues.ts'
 import { lintKeys } from './keys.ts'
+import { lintWarning } from './messages.ts'
 import { itemsOf, type Lint, note, textAt, valueAt } from './node.ts'
 import { explainCloudConfig, explainYaml } from './parse-errors.ts'
 import { mendYaml } from './repair-yaml.ts'
@@ -143,11 +138,6 @@ function lintFiles(lint: Lint): void {
     const path = valueAt(lint, file, 'path')
     const text = textAt(lint, path)
     if (path === undefined || text === undefined || !/^\/usr(\/|$)/.test(text)) continue
-    note(lint, path.at, {
-      severity: 'error',
-      code: 'READ_ONLY_PATH',
-      message: `${quoteShort(text)} lies below /usr, which is read-only: the file cannot be written.`,
-      hint: 'Write it below /etc or /opt, such as /opt/bin/name.',
-    })
+    note(lint, path.at, { ...lintWarning('READ_ONLY_PATH', { path: text }), severity: 'error' })
   }
 }

@@ -1,19 +1,10 @@
 import type { Issue } from '../../base/errors.ts'
-import { lineText, quoteShort } from '../../base/text/source.ts'
+import { lineText } from '../../base/text/source.ts'
 import type { Datasource } from '../cloudinit/datasource.ts'
 import { cloudConfigIssueAt } from './issues.ts'
+import { lintWarning, TYPOGRAPHY } from './messages.ts'
 import type { Lint } from './node.ts'
 
-/** What editors and word processors put in the place of plain characters. */
-const TYPOGRAPHY: ReadonlyMap<string, string> = new Map([
-  ['\u00a0', 'a no-break space; type a plain blank'],
-  ['\u2018', "a typographic quote; type '"],
-  ['\u2019', "a typographic quote; type '"],
-  ['\u201c', 'a typographic quote; type "'],
-  ['\u201d', 'a typographic quote; type "'],
-  ['\u2013', 'a dash; type -'],
-  ['\u2014', 'a dash; type -'],
-])
 const TYPOGRAPHIC = new RegExp(`[${[...TYPOGRAPHY.keys()].join('')}]`)
 
 /** Looks at the lines themselves: comments are left out. */
@@ -32,16 +23,10 @@ export function lintLines(lint: Lint, datasource: Datasource | undefined): void 
 }
 
 function oddCharacter(lint: Lint, line: number, { index, 0: character }: RegExpExecArray): Issue {
-  const [message, hint] = (TYPOGRAPHY.get(character) ?? '').split('; ')
   return cloudConfigIssueAt(
     lint.source,
     { line, column: index + 1 },
-    {
-      severity: 'warning',
-      code: 'TYPOGRAPHY',
-      message: `Here stands ${message}: it becomes part of the key or value.`,
-      hint: `${(hint ?? '').replace(/^type/, 'Type')}.`,
-    },
+    lintWarning('TYPOGRAPHY', { character }),
   )
 }
 
@@ -55,26 +40,21 @@ function* variablesOf(
 ): Generator<Issue> {
   for (const match of text.matchAll(VARIABLE)) {
     const place = { line, column: match.index + 1 }
+    const variable = match[1] === 'private' ? 'private_ipv4' : 'public_ipv4'
     const before = text.slice(0, match.index)
     if (before.endsWith('\\')) continue
     if (/\$(private|public)_ipv[46]$/.test(before)) {
-      yield cloudConfigIssueAt(lint.source, place, {
-        severity: 'warning',
-        code: 'ADJACENT_VARIABLES',
-        message: `Of two variables in a row only the first is replaced: ${quoteShort(match[0])} stays as it is.`,
-        hint: 'Put another character between them.',
-      })
+      yield cloudConfigIssueAt(lint.source, place, lintWarning('ADJACENT_VARIABLES', { variable }))
     }
     if (datasource === undefined) continue
     const isSupplied =
       match[1] === 'private' ? datasource.suppliesPrivate : datasource.suppliesPublic
     if (isSupplied) continue
-    yield cloudConfigIssueAt(lint.source, place, {
-      severity: 'warning',
-      code: 'EMPTY_ADDRESS',
-      message: `The datasource "${datasource.type}" supplies no address: ${match[0]} becomes empty.`,
-      hint: 'Write the address itself, or set COREOS_PRIVATE_IPV4 in /etc/environment first.',
-    })
+    yield cloudConfigIssueAt(
+      lint.source,
+      place,
+      lintWarning('EMPTY_ADDRESS', { datasource: datasource.type, variable }),
+    )
   }
 }
 
@@ -86,14 +66,5 @@ function hasContentBefore(lint: Lint, line: number): boolean {
 }
 
 function secondDocument(lint: Lint, line: number): Issue {
-  return cloudConfigIssueAt(
-    lint.source,
-    { line, column: 1 },
-    {
-      severity: 'warning',
-      code: 'SECOND_DOCUMENT',
-      message: 'A second document begins here; it is silently left out.',
-      hint: 'Remove the line "---".',
-    },
-  )
+  return cloudConfigIssueAt(lint.source, { line, column: 1 }, lintWarning('SECOND_DOCUMENT', {}))
 }

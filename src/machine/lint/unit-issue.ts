@@ -15,11 +15,3 @@ export interface UnitTextAt {
   readonly text: string
   readonly at: ButanePath
 }
-
-/** Words about something that is applied as it stands. */
-export const warning = (code: string, message: string, hint: string): IssueText => ({
-  severity: 'warning',
-  code,
-  message,
-  hint,
-})

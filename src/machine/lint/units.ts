@@ -1,9 +1,10 @@
 import type { LibyamlNode } from '../../base/go/yaml-node.ts'
 import { resolveScalar } from '../../base/go/yaml-scalar.ts'
-import { lineText, quoteShort } from '../../base/text/source.ts'
+import { lineText } from '../../base/text/source.ts'
 import { textTroubles } from './butane-units.ts'
 import { lintBothEtcds, lintOverridden, lintUnset, otherEtcd } from './etcd-etcd2-conflict.ts'
 import { cloudConfigIssueAt } from './issues.ts'
+import { lintWarning } from './messages.ts'
 import { entriesOf, itemsOf, type Lint, note, placeOf, textAt, valueAt } from './node.ts'
 
 const SUFFIX =
@@ -46,24 +47,13 @@ export function lintUnits(lint: Lint): void {
         textAt(lint, valueAt(lint, one, 'name')) === unit &&
         isTrue(lint, valueAt(lint, one, 'mask')),
     )
-    if (enabled.has(unit)) {
-      note(lint, entry.key, {
-        severity: 'warning',
-        code: 'NEVER_STARTED',
-        message: `"${entry.written}" is configured here, but ${unit} is only enabled: that does nothing at this boot, and starts it before its settings are there at the next.`,
-        hint: 'Write "command: start" in place of "enable: true".',
-      })
-      continue
-    }
-    const never = {
-      severity: 'warning',
-      code: 'NEVER_STARTED',
-      message: `"${entry.written}" is configured here, but ${isMasked ? `${unit} is masked` : `nothing starts ${unit}`}.`,
-      hint: isMasked
-        ? 'Write `command: start` in place of `mask: true`.'
-        : `Add \`- name: ${unit}\` with \`command: start\` under units.`,
-    } as const
-    note(lint, entry.key, otherEtcd(lint, entry.name, bare) ?? never)
+    const cause = enabled.has(unit) ? 'only-enabled' : isMasked ? 'masked' : 'no-command'
+    const conflict = cause === 'only-enabled' ? undefined : otherEtcd(lint, entry.name, bare)
+    note(
+      lint,
+      entry.key,
+      conflict ?? lintWarning('NEVER_STARTED', { cause, unit, section: entry.written }),
+    )
   }
 }
 
@@ -79,27 +69,12 @@ function startedBy(lint: Lint, unit: LibyamlNode, name: string): readonly string
 function lintUnit(lint: Lint, unit: LibyamlNode, name: string): void {
   const at = valueAt(lint, unit, 'name')?.at ?? unit.at
   if (name === '') {
-    note(lint, at, {
-      severity: 'warning',
-      code: 'UNIT_WITHOUT_NAME',
-      message: 'The unit has no name: it is skipped.',
-      hint: 'Begin it with a name, such as "- name: etcd.service".',
-    })
+    note(lint, at, lintWarning('UNIT_WITHOUT_NAME', {}))
   } else if (!SUFFIX.test(name)) {
-    note(lint, at, {
-      severity: 'warning',
-      code: 'UNIT_SUFFIX',
-      message: `The unit name ${quoteShort(name)} does not end as systemd wants it: no such unit is found.`,
-      hint: `Write "${name}.service" if that is meant.`,
-    })
+    note(lint, at, lintWarning('UNIT_SUFFIX', { value: name }))
   }
   if (isTrue(lint, valueAt(lint, unit, 'mask')) && valueAt(lint, unit, 'command') !== undefined) {
-    note(lint, valueAt(lint, unit, 'command')?.at ?? at, {
-      severity: 'warning',
-      code: 'MASKED_AND_STARTED',
-      message: 'The unit is masked, so that its command fails.',
-      hint: 'Remove either "mask" or "command".',
-    })
+    note(lint, valueAt(lint, unit, 'command')?.at ?? at, lintWarning('MASKED_AND_STARTED', {}))
   }
   // Of other kinds of units the sections are not known here.
   const isService = name.endsWith('.service')
@@ -125,19 +100,17 @@ function lintDropIn(lint: Lint, dropIn: LibyamlNode): void {
   const name = textAt(lint, valueAt(lint, dropIn, 'name')) ?? ''
   const content = textAt(lint, valueAt(lint, dropIn, 'content')) ?? ''
   if (name === '' || content === '') {
-    note(lint, dropIn.at, {
-      severity: 'warning',
-      code: 'DROP_IN_SKIPPED',
-      message: `The drop-in has no ${name === '' ? 'name' : 'content'}: it is silently skipped.`,
-      hint: 'Give both, such as "- name: 10-limits.conf" and "content: |".',
-    })
+    note(
+      lint,
+      dropIn.at,
+      lintWarning('DROP_IN_SKIPPED', { missing: name === '' ? 'name' : 'content' }),
+    )
   } else if (!name.endsWith('.conf')) {
-    note(lint, valueAt(lint, dropIn, 'name')?.at ?? dropIn.at, {
-      severity: 'warning',
-      code: 'DROP_IN_SUFFIX',
-      message: `The drop-in ${quoteShort(name)} does not end in ".conf": systemd ignores it.`,
-      hint: `Write "${name}.conf".`,
-    })
+    note(
+      lint,
+      valueAt(lint, dropIn, 'name')?.at ?? dropIn.at,
+      lintWarning('DROP_IN_SUFFIX', { value: name }),
+    )
   }
 }
 

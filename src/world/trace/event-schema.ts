@@ -4,7 +4,7 @@ import type { TraceEvent } from './event.ts'
 
 /**
  * What a field of an event holds in a trace file. A `?` behind it allows null as well;
- * `choice` is a text out of a fixed set, `object` is a nested value that is not looked into.
+ * `record` has arbitrary keys, and `object` is a nested value with a `kind`. Neither is looked into.
  */
 export type FieldType =
   | 'text'
@@ -14,6 +14,7 @@ export type FieldType =
   | 'texts'
   | 'numbers'
   | 'headers'
+  | 'record'
   | 'object'
 
 type EventOf<K extends TraceEvent['kind']> = Extract<TraceEvent, { readonly kind: K }>
@@ -33,7 +34,9 @@ type FittingType<V> = [V] extends [string]
             ? 'numbers'
             : [V] extends [readonly (readonly [string, string])[]]
               ? 'headers'
-              : 'object'
+              : string extends keyof V
+                ? 'record'
+                : 'object'
 
 type FieldTable = {
   readonly [K in TraceEvent['kind']]: {
@@ -52,7 +55,7 @@ const TABLE: FieldTable = {
   'clock.skewed': { byUs: 'number', driftPpm: 'number' },
   'config.applied': { format: 'text', units: 'texts' },
   'config.rejected': { line: 'number', message: 'text' },
-  'config.flawed': { code: 'text', line: 'number', message: 'text', remedy: 'text' },
+  'config.flawed': { code: 'text', line: 'number', data: 'record' },
   'datasource.awaited': { unit: 'text', sources: 'texts' },
   'datasource.failed': { unit: 'text', why: 'text' },
   'unit.started': { unit: 'text', process: 'number' },

@@ -199,6 +199,8 @@ function fits(type: FieldType, field: string, value: unknown): boolean {
       return Array.isArray(value) && value.every((element) => typeof element === 'number')
     case 'headers':
       return Array.isArray(value) && value.every(isHeader)
+    case 'record':
+      return typeof value === 'object' && value !== null && !Array.isArray(value)
     case 'object':
       return typeof value === 'object' && value !== null && 'kind' in value
   }

@@ -17,6 +17,7 @@ test('another entry at a committed index is a violation', () => {
       invariant: 'committed-entries-stay',
       claim:
         'm2 commits another entry (term 3) at index 2 than was committed there before (term 1).',
+      data: { machines: ['m2'], term: 3, index: 2 },
       at: 9,
       seq: 4,
       causes: [2, 4],

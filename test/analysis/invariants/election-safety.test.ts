@@ -11,6 +11,8 @@ test('two leaders in one term of one lineage are a violation', () => {
     {
       invariant: 'one-leader-per-term',
       claim: 'm1 and m3 both became leader in term 4 of cluster m1@1.',
+      summary: 'm1 and m3 both became leader in term 4.',
+      data: { machines: ['m1', 'm3'], term: 4 },
       at: 9,
       seq: 3,
       causes: [1, 3],

@@ -16,6 +16,7 @@ test('different commands at one index and term are a violation', () => {
     {
       invariant: 'logs-match',
       claim: 'The logs of m1 and m2 both have index 1 of term 1, but with different commands.',
+      data: { machines: ['m1', 'm2'], term: 1, index: 1 },
       at: 2,
       seq: 2,
       causes: [1, 2],

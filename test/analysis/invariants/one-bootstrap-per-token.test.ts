@@ -19,6 +19,7 @@ test('a second machine that founds under a token is a violation, told once with 
     {
       invariant: 'one-founder-per-token',
       claim: 'm4 starts a cluster under token t, which m1 started before.',
+      data: { machines: ['m4', 'm1'] },
       at: 6,
       seq: 6,
       causes: [1, 3, 4, 5, 6],

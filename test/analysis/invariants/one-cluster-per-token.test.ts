@@ -29,6 +29,8 @@ test('two live lineages under one token are a violation that names both founding
       invariant: 'one-cluster-per-token',
       claim:
         'Two clusters live under token t: one started by m1 (alive on m1, m2), one started by m4 (alive on m4).',
+      summary: 'Two clusters live under token t: one started by m1, one started by m4.',
+      data: { machines: ['m1', 'm2', 'm4'] },
       at: 8,
       seq: 8,
       causes: [1, 2, 3, 5, 6, 7, 8],

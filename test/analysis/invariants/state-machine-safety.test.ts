@@ -25,6 +25,7 @@ test('two key spaces at one index are a violation, told once per member', () => 
     {
       invariant: 'applied-state-agrees',
       claim: 'm1 and m2 have applied index 5, but their key spaces differ.',
+      data: { machines: ['m1', 'm2'], index: 5 },
       at: 2,
       seq: 2,
       causes: [1, 2],

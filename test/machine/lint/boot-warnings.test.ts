@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest'
 import { documentFlaws } from '../../../src/machine/lint/boot-warnings.ts'
+import { lintUserData } from '../../../src/machine/lint/lint.ts'
+import { describeWarning } from '../../../src/machine/lint/messages.ts'
 
 const GOOD = `#cloud-config
 coreos:
@@ -35,4 +37,22 @@ test('a key that is left out is a flaw with its line, in a Butane document, too'
     ['CLOUD_CONFIG_UNKNOWN_KEY', 5, null],
   ])
   expect(found(butane)).toEqual([['BUTANE_UNKNOWN_KEY', 4, null]])
+})
+
+test('the text of a warning is reproduced from the code and data of its event', () => {
+  const text = GOOD.replace('addr: $private_ipv4:4001', 'adr: 10.0.0.1:4001')
+
+  expect(documentFlaws('ec2-metadata-service', text).map(describeWarning)).toEqual(
+    lintUserData('user-data', text).map(({ message, hint }) => ({ message, hint })),
+  )
+})
+
+test('a misspelled key comes with its correction as data and as a text edit', () => {
+  expect(lintUserData('user-data', '#cloud-config\nhostnam: m1\n')).toMatchObject([
+    {
+      code: 'CLOUD_CONFIG_UNKNOWN_KEY',
+      data: { key: 'hostnam', suggestion: 'hostname' },
+      fix: { line: 2, deleteCount: 1, insert: ['hostname: m1'] },
+    },
+  ])
 })

@@ -47,6 +47,8 @@ function fieldArbitrary(field: string, type: FieldType): fc.Arbitrary<unknown> {
       return fc.array(fc.nat(), { maxLength: 3 })
     case 'headers':
       return fc.array(fc.tuple(text, text), { maxLength: 3 })
+    case 'record':
+      return fc.record({ key: text, suggestion: fc.option(text) }, { noNullPrototype: true })
     case 'object':
       return fc.constantFrom(...interventions)
   }

@@ -1,3 +1,4 @@
+import type { Issue } from '../../../base/errors.ts'
 import type { Micros, SimTime } from '../../../base/time.ts'
 import type { Edition } from '../../../base/version.ts'
 import type { EtcdConfigured } from '../../../etcd/shared/event.ts'
@@ -12,13 +13,6 @@ export interface Fact {
   readonly seq: number
 }
 
-/** A mistake in words, and what to write instead. */
-export interface DocumentMistake {
-  readonly line: number
-  readonly what: string
-  readonly remedy: string
-}
-
 /** What the events of a run do not say of themselves. */
 export interface DiagnosisContext {
   readonly edition: Edition
@@ -27,7 +21,7 @@ export interface DiagnosisContext {
   /** By machine: its user-data at first, without those that have none. */
   readonly documents: ReadonlyMap<string, string>
   /** What `validate` says first of a machine's user-data that are refused; undefined when they are not. */
-  readonly mistakeIn: (machine: string) => DocumentMistake | undefined
+  readonly mistakeIn: (machine: string) => Issue | undefined
   /** Tokens that the discovery service knows from the start. */
   readonly tokens: readonly string[]
   /** Names and address under which the discovery service is found; empty when the story has none. */

@@ -25,11 +25,11 @@ export function strayed({ starts, flaws }: RunFacts): readonly Start[] {
   const isEachAlone = new Set(running.map(({ lineage }) => lineage)).size === running.length
   const isAstray = ({ machine, config }: Start): boolean =>
     flaws.some(
-      ({ machine: own, code, message }) =>
+      ({ machine: own, code, data }) =>
         own === machine &&
         (config.discovery === ''
           ? WITHOUT_TOKEN.test(code)
-          : code.endsWith('_SET_TWICE') && message.includes('ETCD_DISCOVERY')),
+          : code.endsWith('_SET_TWICE') && String(data.variable).startsWith('ETCD_DISCOVERY')),
     )
   const lost = founders.filter(isAstray)
   // Whoever has lost the way is apart from the others, and not they from it.

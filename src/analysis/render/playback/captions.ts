@@ -46,7 +46,7 @@ export function tell(
     ...steps.map((step) => ({
       seq: step.seq,
       say: step.say,
-      note: shortNote(notes.get(step.seq)?.find(({ label }) => label === 'really')?.text ?? ''),
+      note: shortNote(notes.get(step.seq)?.find(({ isCorrection }) => isCorrection)?.text ?? ''),
       clauses: clausesOf(step),
       isKnown: step.known === true,
     })),
@@ -54,8 +54,8 @@ export function tell(
   ]
 }
 
-/** Only what fits on a line below the sentence, and adds something. */
-const shortNote = (text: string): string => (/^True|.{91}/.test(text) ? '' : text)
+/** Only what fits on a line below the sentence. */
+const shortNote = (text: string): string => (text.length > 90 ? '' : text)
 
 function clausesOf({ clauses = [], clauseSeqs }: BoundStep): readonly Clause[] {
   // After a fault some may never come true: then nobody knows which ones did.

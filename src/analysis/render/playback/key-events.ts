@@ -12,6 +12,8 @@ export interface Turn {
   readonly t: SimTime
   readonly machine: string | null
   readonly say: string
+  /** The Raft role that `machine` takes, if that is what happens. */
+  readonly role?: 'leader' | 'follower'
   /** Whether it is a step of a film, part of how a rule came to be broken, or both. */
   readonly tells: 'step' | 'cause' | 'both'
 }
@@ -52,13 +54,18 @@ export function turnsOf(
     telling.told.add(say)
     const begin = event.kind === 'raft.became-leader' ? (since ?? recorded) : recorded
     const tells = isStepOnly(event) ? 'step' : 'both'
-    turns.push({ seq: begin.seq, t: begin.t, machine, say, tells })
+    turns.push({ seq: begin.seq, t: begin.t, machine, say, tells, ...roleIn(event) })
   }
   for (const [machine, { seq, t }] of telling.asks) {
     const say = `${machine} hears from no leader. It asks for votes, and does not get enough.`
     turns.push({ seq, t, machine, say, tells: 'step' })
   }
   return turns.sort((a, b) => a.seq - b.seq)
+}
+
+function roleIn({ kind }: Recorded['event']): Pick<Turn, 'role'> {
+  if (kind === 'raft.became-leader') return { role: 'leader' }
+  return kind === 'raft.became-follower' ? { role: 'follower' } : {}
 }
 
 /** Votes tell more of a broken rule than roles do, and clocks less than people think. */
@@ -211,17 +218,16 @@ const sentence = (words: string): string => `${words.charAt(0).toUpperCase()}${w
 
 /** Sentences in a row, as long as there is room; machines that do the same share one. */
 export function sayTogether(turns: readonly Turn[]): string {
-  const leads = turns.findLast(({ say }) => say.endsWith(' leads.'))?.machine
-  const shown = turns.filter(({ say, machine }) => machine !== leads || !say.endsWith(' follows.'))
-  const following = shown.flatMap(({ say }) => /^(\S+) follows\.$/.exec(say)?.[1] ?? [])
-  const last = following.at(-1)
-  const all =
-    following.length < 2 ? undefined : `${following.slice(0, -1).join(', ')} and ${last} follow.`
-  const sentences = shown.map(({ say }) =>
-    all === undefined || !say.endsWith(' follows.') ? say : say === `${last} follows.` ? all : '',
-  )
-  return sentences
-    .filter((say) => say !== '')
+  const leader = turns.findLast(({ role }) => role === 'leader')?.machine
+  const shown = turns.filter(({ role, machine }) => role !== 'follower' || machine !== leader)
+  const followers = shown.filter(({ role }) => role === 'follower')
+  const names = followers.map(({ machine }) => machine)
+  const together = `${names.slice(0, -1).join(', ')} and ${names.at(-1)} follow.`
+  return shown
+    .flatMap((turn) => {
+      if (turn.role !== 'follower' || followers.length < 2) return [turn.say]
+      return turn === followers.at(-1) ? [together] : []
+    })
     .reduce((text, say) => (text.length + say.length > MOST_LETTERS ? text : `${text} ${say}`))
 }
 

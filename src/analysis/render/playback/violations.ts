@@ -29,7 +29,7 @@ export function breachesOf(
 ): readonly Breach[] {
   const bySeq = new Map(events.map((recorded) => [recorded.seq, recorded]))
   const seen = new Set<string>()
-  return violations.flatMap(({ invariant, claim, at, seq, causes }) => {
+  return violations.flatMap(({ invariant, claim, summary, at, seq, causes }) => {
     if (seen.has(invariant)) return []
     seen.add(invariant)
     const shown = causes.flatMap((cause) => bySeq.get(cause) ?? [])
@@ -40,8 +40,7 @@ export function breachesOf(
         seq,
         t: at,
         rule: invariant,
-        // Names of clusters mean nothing to whoever watches.
-        claim: claim.replaceAll(/ of cluster \S+@\d+| \(alive[^)]*\)/g, ''),
+        claim: summary ?? claim,
         short: shorten(invariant, shown),
         machines,
         causes: involved.slice(-MOST_CAUSES).map(({ t, say }) => ({ t, say })),

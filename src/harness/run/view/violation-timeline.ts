@@ -9,9 +9,9 @@ function firstBroken(
   if (violation !== undefined) return violation
   const missed = run.expectations.find(({ holds }) => !holds)
   if (missed === undefined) return undefined
-  const { expectation, found, at } = missed
+  const { expectation, found, data = {}, at } = missed
   const claim = `Expected { ${expectation.text} }, but ${found}.`
-  return { claim, at: at ?? run.end.at, causes: [] }
+  return { claim, data, at: at ?? run.end.at, causes: [] }
 }
 
 /**

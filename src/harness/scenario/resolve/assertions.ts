@@ -274,8 +274,8 @@ function checkField(
   const { kind, key, known } = given
   const [first = '', ...inner] = key.split('.')
   if (key === 'kind' || key === 'machine') return
-  if (known.get(first) !== undefined && (inner.length === 0 || known.get(first) === 'object'))
-    return
+  const type = known.get(first)
+  if (type !== undefined && (inner.length === 0 || type === 'object' || type === 'record')) return
   const data = { kind, name: key, known: ['machine', ...known.keys()] }
   into.problems.push(problem('SCENARIO_UNKNOWN_FIELD', path, data, 'key'))
 }

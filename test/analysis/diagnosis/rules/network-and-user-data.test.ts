@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import type { IssueData } from '../../../../src/base/errors.ts'
 import type { BarredWhy } from '../../../../src/sim/network/event.ts'
 import type { ConnectionFailure } from '../../../../src/sim/network/http.ts'
 import { runOf, type Told } from '../../../world/trace/run-builder.ts'
@@ -31,10 +32,10 @@ function asksInVain(failure: ConnectionFailure): readonly Told[] {
   ]
 }
 
-const flawed = (code: string): Told => [
+const flawed = (code: string, data: IssueData): Told => [
   1,
   'm1',
-  { kind: 'config.flawed', code, line: 8, message: 'Something is odd.', remedy: '' },
+  { kind: 'config.flawed', code, line: 8, data },
 ]
 
 test("an address without a route is its owner's mistake, not that of whoever dials it", () => {
@@ -111,16 +112,48 @@ test('a standby is told as such, once, and is no other trouble', () => {
   expect(namesOf(full, full)).toEqual(['full-cluster m1'])
 })
 
-test.each([
-  ['CLOUD_CONFIG_EMPTY_ADDRESS', ['no-private-address m1']],
-  ['CLOUD_CONFIG_TOKEN_PLACEHOLDER', ['token-placeholder m1']],
-  ['CLOUD_CONFIG_UNKNOWN_KEY', ['invalid-cloud-config m1']],
-  ['CLOUD_CONFIG_WRONG_TYPE', ['invalid-cloud-config m1']],
-  ['CLOUD_CONFIG_TYPOGRAPHY', []],
-  ['BUTANE_UNKNOWN_VARIABLE', ['no-private-address m1']],
-  ['BUTANE_TOKEN_PLACEHOLDER', ['token-placeholder m1']],
-  ['BUTANE_UNKNOWN_KEY', ['invalid-cloud-config m1']],
-  ['BUTANE_MODE', []],
-])('a flaw %s of applied user-data is diagnosed as %j', (code, names) => {
-  expect(namesOf(flawed(code), flawed(code))).toEqual(names)
+test.each<[string, string[], IssueData]>([
+  [
+    'CLOUD_CONFIG_EMPTY_ADDRESS',
+    ['no-private-address m1'],
+    { datasource: 'local-file', variable: 'private_ipv4' },
+  ],
+  [
+    'CLOUD_CONFIG_TOKEN_PLACEHOLDER',
+    ['token-placeholder m1'],
+    { source: 'option', value: '<token>' },
+  ],
+  [
+    'CLOUD_CONFIG_UNKNOWN_KEY',
+    ['invalid-cloud-config m1'],
+    {
+      format: 'cloud-config',
+      key: 'cores',
+      path: '',
+      isOldAddress: false,
+      belongsUnder: null,
+      suggestion: 'coreos',
+      known: ['coreos'],
+    },
+  ],
+  [
+    'CLOUD_CONFIG_WRONG_TYPE',
+    ['invalid-cloud-config m1'],
+    { key: 'units', expected: 'list', element: 'struct', found: 'map', value: '' },
+  ],
+  ['CLOUD_CONFIG_TYPOGRAPHY', [], { character: '\u2013' }],
+  [
+    'BUTANE_UNKNOWN_VARIABLE',
+    ['no-private-address m1'],
+    { source: 'unit', variable: 'COREOS_IP', known: [] },
+  ],
+  ['BUTANE_TOKEN_PLACEHOLDER', ['token-placeholder m1'], { source: 'unit', value: '<token>' }],
+  [
+    'BUTANE_UNKNOWN_KEY',
+    ['invalid-cloud-config m1'],
+    { format: 'butane', key: 'unit', suggestion: 'units', known: ['units'] },
+  ],
+  ['BUTANE_MODE', [], { report: 'unreasonable mode' }],
+])('a flaw %s of applied user-data is diagnosed as %j', (code, names, data) => {
+  expect(namesOf(flawed(code, data), flawed(code, data))).toEqual(names)
 })

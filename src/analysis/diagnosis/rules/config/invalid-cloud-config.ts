@@ -1,4 +1,5 @@
 import type { ConfigFlawed, ConfigRejected } from '../../../../machine/cloudinit/event.ts'
+import { describeWarning } from '../../../../machine/lint/messages.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { rebuildWith } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
@@ -48,7 +49,8 @@ function explainedBy(
   // Settings for the other etcd version are unknown keys too, but have their own diagnosis.
   if (flaws.some((one) => one.machine === machine && one.code.endsWith('_OTHER_ETCD'))) return []
   // An ignored setting does not prevent a unit from starting.
-  const isSetting = event.kind === 'config.flawed' && /under "coreos: (?!units)/.test(event.message)
+  const isSetting =
+    event.kind === 'config.flawed' && /^coreos\.(?!units)/.test(String(event.data.path))
   return bootSymptoms(symptoms, machine).filter(({ kind }) => kind !== 'not-started' || !isSetting)
 }
 
@@ -62,10 +64,11 @@ function describeRejected(
 ): Description {
   const issue = mistakeIn(machine)
   if (issue !== undefined) {
+    const { code, line = 1, message, hint } = issue
     return {
-      sentence: `The user-data of ${machine} is not valid, so nothing of it was applied, and etcd was never started. Line ${issue.line}: ${issue.what}`,
-      remedy: `${issue.remedy} Then boot ${machine} again.`,
-      remedyParams: [issue.line],
+      sentence: `The user-data of ${machine} is not valid, so nothing of it was applied, and etcd was never started. Line ${line}: ${message}`,
+      remedy: `${hint} Then boot ${machine} again.`,
+      remedyParams: [code, line],
     }
   }
   const place = event.line === 0 ? '' : `line ${event.line}: `
@@ -77,10 +80,11 @@ function describeRejected(
 }
 
 function partlyLeftOut(machine: string, event: ConfigFlawed): Description {
+  const { message, hint } = describeWarning(event)
   return {
-    sentence: `The user-data of ${machine} was applied, but not all of it. Line ${event.line}: ${event.message}`,
-    remedy: `${event.remedy} Then ${again(machine, event.code)}; its journal says nothing of it, "etcdsim validate" does.`,
-    remedyParams: [event.code, event.line],
+    sentence: `The user-data of ${machine} was applied, but not all of it. Line ${event.line}: ${message}`,
+    remedy: `${hint} Then ${again(machine, event.code)}; its journal says nothing of it, "etcdsim validate" does.`,
+    remedyParams: [event.code, event.line, JSON.stringify(event.data)],
   }
 }
 

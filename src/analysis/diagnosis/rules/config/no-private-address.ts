@@ -1,4 +1,5 @@
 import type { ConfigFlawed } from '../../../../machine/cloudinit/event.ts'
+import { describeWarning, matchRule } from '../../../../machine/lint/messages.ts'
 import type { Recorded } from '../../../../world/trace/event.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { type Change, type Fix, rebuildWith, userDataChange } from '../../fixes/fix.ts'
@@ -29,7 +30,7 @@ function diagnose(
     {
       name: 'no-private-address',
       machine,
-      sentence: `The cloud-config of ${machine} asks for an address that its provider does not supply, so line ${event.line} is left with an empty one. ${event.message}`,
+      sentence: `The cloud-config of ${machine} asks for an address that its provider does not supply, so line ${event.line} is left with an empty one. ${describeWarning(event).message}`,
       remedy: `Write the address itself into line ${event.line}, or use a variable that this provider fills.`,
       ...fromEvidence(facts, [seq]),
       remedyParams: [event.code, event.line],
@@ -50,7 +51,7 @@ function unknownVariable(
   return {
     name: 'no-private-address',
     machine,
-    sentence: `The Butane document of ${machine} asks for an address that its platform's metadata do not hold, so line ${event.line} is left with an empty one. ${event.message}`,
+    sentence: `The Butane document of ${machine} asks for an address that its platform's metadata do not hold, so line ${event.line} is left with an empty one. ${describeWarning(event).message}`,
     remedy: `Use the name of ${machine}'s platform in line ${event.line} and provision ${machine} anew; "etcdsim validate --provider NAME" tells the names.`,
     ...fromEvidence(facts, [seq]),
     remedyParams: [event.code, event.line],
@@ -78,8 +79,9 @@ function fillAddresses(facts: RunFacts, machine: string): readonly Fix[] {
   const changes = facts.flaws
     .filter((flaw) => flaw.machine === machine && isEmptied(flaw))
     .flatMap((flaw): readonly Change[] => {
-      const variable = /\$(?:public|private)_ipv4/.exec(flaw.message)?.[0]
-      if (variable !== undefined) return [userDataChange(machine, variable, own)]
+      const match = matchRule(flaw)
+      if (match?.rule === 'EMPTY_ADDRESS')
+        return [userDataChange(machine, `$${match.data.variable}`, own)]
       return fixesForFlaw(flaw, facts).flatMap((fix) => (fix.kind === 'rebuild' ? fix.changes : []))
     })
   return changes.length === 0 ? [] : [rebuildWith(...changes)]

@@ -1,3 +1,4 @@
+import { describeWarning, matchRule } from '../../../../machine/lint/messages.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { lastOn } from '../../facts/members.ts'
 import { type Fix, FRESH_TOKEN } from '../../fixes/fix.ts'
@@ -17,9 +18,14 @@ const DECISIVE: readonly string[] = [
 
 type Flaw = RunFacts['flaws'][number]
 
-/** Names of flags and variables, and whatever stands in quotes. */
-const namesIn = (text: string): readonly string[] =>
-  [...text.matchAll(/--[a-z][a-z-]+|ETCD_\w+|"([^"]{4,})"/g)].map(([all, quoted]) => quoted ?? all)
+/** The names and values that a warning is about, to look for in the last log lines of etcd. */
+function subjectsOf({ data }: Flaw): readonly string[] {
+  const { section, option, flag, variable, value, reason } = data
+  const inSystemdMessage = String(reason ?? '').match(/--[a-z][a-z-]+|ETCD_\w+/g) ?? []
+  return [section, option, flag, variable, value, ...inSystemdMessage].filter(
+    (subject): subject is string => typeof subject === 'string' && subject.length >= 4,
+  )
+}
 
 /** What `validate` knows of a document whose etcd has trouble: of several flaws the one that matters. */
 export const flawedDocument: DiagnosisRule = {
@@ -34,8 +40,7 @@ export const flawedDocument: DiagnosisRule = {
       const [first] = affected
       if (first === undefined) return symptoms.length === 0 ? unread(facts, machine) : []
       const words = wordsOf(facts, first)
-      const isNamed = ({ message }: Flaw): boolean =>
-        namesIn(message).some((name) => words.includes(name))
+      const isNamed = (flaw: Flaw): boolean => subjectsOf(flaw).some((name) => words.includes(name))
       const rankOf = ({ code }: Flaw): number =>
         DECISIVE.findIndex((end) => code.endsWith(`_${end}`))
       const own = facts.flaws.filter((one) => one.machine === machine)
@@ -44,7 +49,8 @@ export const flawedDocument: DiagnosisRule = {
         .filter((one) => fits(one, first))
         .sort((a, b) => Number(isNamed(b)) - Number(isNamed(a)) || rankOf(a) - rankOf(b))
       if (flaw === undefined) return []
-      const { at, seq, line, message, remedy } = flaw
+      const { at, seq, line } = flaw
+      const { message, hint } = describeWarning(flaw)
       return [
         {
           name: 'flawed-document',
@@ -53,7 +59,7 @@ export const flawedDocument: DiagnosisRule = {
           seq,
           sentence: `Line ${line} of ${machine}'s user-data: ${message}`,
           remedyParams: [flaw.code, line],
-          remedy: `${remedy} Then make ${machine} anew.`,
+          remedy: `${hint} Then make ${machine} anew.`,
           explains: affected,
           isProven: true,
           fixes: fixesForFlaws(
@@ -72,7 +78,8 @@ function unread(facts: RunFacts, machine: string): readonly Finding[] {
     (one) => one.machine === machine && /_(?:OTHER|BOTH)_ETCDS?$/.test(one.code),
   )
   if (flaw === undefined || lastOn(facts, machine)?.config.discovery !== '') return []
-  const { at, seq, line, message, remedy } = flaw
+  const { at, seq, line } = flaw
+  const { message, hint } = describeWarning(flaw)
   const sentence = `Line ${line} of ${machine}'s user-data: ${message}`
   const common = {
     name: 'flawed-document',
@@ -80,7 +87,7 @@ function unread(facts: RunFacts, machine: string): readonly Finding[] {
     at,
     seq,
     sentence,
-    remedy,
+    remedy: hint,
     remedyParams: ['unread', flaw.code, line],
   }
   return [{ ...common, explains: [], isNote: true, fixes: [] }]
@@ -92,9 +99,10 @@ function wordsOf(facts: RunFacts, symptom: Symptom): string {
 }
 
 /** What starts etcd late or never says nothing about one that runs, and the other way round. */
-function fits({ code, message }: Flaw, { kind }: Symptom): boolean {
-  if (code.endsWith('_UNIT_SUFFIX')) return kind === 'not-started' && message.includes('"etcd')
-  if (code.endsWith('_INVALID_VALUE')) return kind === 'not-started' && /^No command/.test(message)
+function fits({ code, data }: Flaw, { kind }: Symptom): boolean {
+  if (code.endsWith('_UNIT_SUFFIX'))
+    return kind === 'not-started' && String(data.value).startsWith('etcd')
+  if (code.endsWith('_INVALID_VALUE')) return kind === 'not-started' && data.key === 'command'
   if (/_NO_(?:DISCOVERY|SETTINGS)$/.test(code)) return kind === 'apart'
   if (kind === 'unheard') return /_(?:OTHER_ETCD|BOTH_ETCDS|SET_TWICE)$/.test(code)
   return !/_(?:NEVER_STARTED|MASKED_AND_STARTED)$/.test(code) || kind === 'not-started'
@@ -124,88 +132,77 @@ function fixesForFlaws(flaws: readonly Flaw[], facts: RunFacts): readonly Fix[] 
 }
 
 /** What mends a flaw, where that can be written for somebody. */
-export function fixesForFlaw(
-  { code, machine, message, remedy }: Flaw,
-  { edition, documents }: RunFacts,
-): readonly Fix[] {
-  // Machines of one cluster have one document: what kept them apart is mended on all.
-  const isOfAll = /_(?:OTHER_ETCD|BOTH_ETCDS|NO_SETTINGS|TOKEN_SHAPE|DISCOVERY_URL)$/.test(code)
-  const changed = (find: string, put: string): readonly Fix[] => [
-    {
-      kind: 'rebuild',
-      changes: [{ kind: 'user-data', machine: isOfAll ? '*' : machine, find, put }],
-    },
+export function fixesForFlaw(flaw: Flaw, { edition, documents }: RunFacts): readonly Fix[] {
+  const { machine } = flaw
+  const replaceOn = (target: string, find: string, put: string): readonly Fix[] => [
+    { kind: 'rebuild', changes: [{ kind: 'user-data', machine: target, find, put }] },
   ]
-  if (/_(?:TOKEN_SHAPE|DISCOVERY_URL)$/.test(code)) {
-    const [, text = ''] = /"([^"]+)"/.exec(message) ?? []
-    const isUrl = code.endsWith('_URL')
-    const token = `${isUrl ? 'https://discovery.etcd.io' : ''}/${FRESH_TOKEN}`
-    return changed(isUrl ? text : `/${text}`, token)
+  const replace = (find: string, put: string) => replaceOn(machine, find, put)
+  // The machines of a cluster share one document, so what kept them apart is fixed on all of them.
+  const replaceOnAll = (find: string, put: string) => replaceOn('*', find, put)
+  const [section, settings] = edition === '0.4' ? OLD_SETTINGS : NEW_SETTINGS
+  const discoveryUrl = `https://discovery.etcd.io/${FRESH_TOKEN}`
+  const match = matchRule(flaw)
+  if (match === undefined) return []
+  const { rule, data } = match
+  switch (rule) {
+    case 'DISCOVERY_URL':
+      return replaceOnAll(data.value, discoveryUrl)
+    case 'TOKEN_SHAPE':
+      return replaceOnAll(`/${data.value}`, `/${FRESH_TOKEN}`)
+    case 'NO_DISCOVERY':
+      return replaceOnAll('etcd:\n', `etcd:\n  discovery: ${discoveryUrl}\n`)
+    case 'FLAG_AND_VARIABLE':
+      return replace(` ${data.flag}=`, ' --log-package-levels=')
+    case 'UNKNOWN_VARIABLE':
+    case 'ADDRESS_WITH_SCHEME':
+    case 'ADDRESS_WITHOUT_HOST':
+    case 'ADDRESS_WITHOUT_PORT':
+      if ('option' in data) {
+        return replace(`${data.option}: ${data.value}\n`, `${data.option}: ${data.replacement}\n`)
+      }
+      return data.known.length === 0 ? [] : replace(`{${data.variable}}`, `{${data.known[0]}}`)
+    case 'UNIT_REFUSED':
+      return data.hasSeveralCommands ? replace('ExecStart=/', 'ExecStart=\nExecStart=/') : []
+    case 'BOTH_ETCDS':
+      // Any unit that does not affect etcd will do.
+      return replaceOnAll(
+        `name: ${data.unconfigured ?? 'etcd'}.service\n`,
+        'name: docker.service\n',
+      )
+    case 'OTHER_ETCD':
+      return data.section === section
+        ? replaceOnAll(`name: ${data.started}.service\n`, `name: ${section}.service\n`)
+        : replaceOnAll(`${data.section}:\n`, settings)
+    case 'NO_SETTINGS': {
+      const block = `${settings}  discovery: ${discoveryUrl}`.replaceAll('\n', '\n  ')
+      return replaceOnAll('coreos:\n', `coreos:\n  ${block}\n`)
+    }
+    case 'SET_TWICE':
+      return data.value === '' ? [] : replace(`${data.variable}=${data.value}`, 'ETCDCTL_API=2')
+    case 'QUOTE_IN_OPTION':
+      if (data.option !== 'name') return []
+      return [
+        { kind: 'rebuild', changes: [{ kind: 'flags', machine, from: 0, flags: { name: null } }] },
+      ]
+    case 'UNIT_SUFFIX':
+      return replace(`name: ${data.value}\n`, `name: ${data.value}.service\n`)
+    case 'INVALID_VALUE':
+      return replace(`command: ${data.value}\n`, 'command: start\n')
+    case 'MASKED_AND_STARTED':
+      return replace('mask: true', 'mask: false')
+    case 'NEVER_STARTED': {
+      const name = `name: ${data.unit}\n`
+      if (data.cause === 'not-enabled') return replace(name, `${name}enabled: true\n`)
+      if (data.cause === 'masked') return replace('mask: true', 'command: start')
+      if (data.cause === 'only-enabled') return replace('enable: true', 'command: start')
+      const units = `units:\n  - ${name}    command: start\n`
+      const hasUnits = /^ {1,3}units:\n/m.test(documents.get(machine) ?? '')
+      return hasUnits ? replace('units:\n', units) : replace('coreos:\n', `coreos:\n  ${units}`)
+    }
+    default:
+      return []
   }
-  const variable = /variable (ETCD_\w+)/.exec(message)?.[1]
-  const flag = /flag (--[a-z-]+)/.exec(message)?.[1]
-  if (code.endsWith('_FLAG_AND_VARIABLE') && flag !== undefined && variable !== undefined) {
-    return changed(` ${flag}=`, ` --log-package-levels=`)
-  }
-  const [, empty] = /Nobody sets (COREOS_\w+)/.exec(message) ?? []
-  const [, full] = /Use one of (COREOS_\w+)/.exec(remedy) ?? []
-  if (empty !== undefined && full !== undefined) return changed(`{${empty}}`, `{${full}}`)
-  const [, line, option] = /^Write `((\S+): [^`]+)`\.$/.exec(remedy) ?? []
-  const wrong = [...message.matchAll(/"([^"]+)"/g)].at(-1)?.[1]
-  if (line !== undefined && wrong !== undefined)
-    return changed(`${option}: ${wrong}\n`, `${line}\n`)
-  if (code.endsWith('_UNIT_REFUSED') && remedy.includes('empty "ExecStart="')) {
-    return changed('ExecStart=/', 'ExecStart=\nExecStart=/')
-  }
-  if (code.endsWith('_OTHER_ETCD') || code.endsWith('_BOTH_ETCDS')) {
-    const [, idle] = /^Leave (etcd2?)\.service out/.exec(remedy) ?? []
-    // Any unit that does nothing for etcd will do.
-    if (idle !== undefined) return changed(`name: ${idle}.service\n`, 'name: docker.service\n')
-    const [, written, started] =
-      /^Write `- name: (etcd2?)\.service` in place of (etcd2?)\./.exec(remedy) ?? []
-    const [right, settings] = edition === '0.4' ? OLD_SETTINGS : NEW_SETTINGS
-    return written === right
-      ? changed(`name: ${started}.service\n`, `name: ${right}.service\n`)
-      : changed(`${written}:\n`, settings)
-  }
-  const [, twice] = /"?(ETCD_\w+=[^"\s]+)"? /.exec(message) ?? []
-  if (code.endsWith('_SET_TWICE') && twice !== undefined) return changed(twice, 'ETCDCTL_API=2')
-  if (code.endsWith('_QUOTE_IN_OPTION') && message.includes('value of "name"')) {
-    return [
-      { kind: 'rebuild', changes: [{ kind: 'flags', machine, from: 0, flags: { name: null } }] },
-    ]
-  }
-  const [, name] = /"([^"]+)"/.exec(message) ?? []
-  if (code.endsWith('_UNIT_SUFFIX')) return changed(`name: ${name}\n`, `name: ${name}.service\n`)
-  if (code.endsWith('_INVALID_VALUE')) return changed(`command: ${name}\n`, 'command: start\n')
-  if (code.endsWith('_NO_SETTINGS')) {
-    const [, settings] = edition === '0.4' ? OLD_SETTINGS : NEW_SETTINGS
-    const token = `  discovery: https://discovery.etcd.io/${FRESH_TOKEN}\n`
-    return changed(
-      'coreos:\n',
-      `coreos:\n  ${`${settings}${token}`.replaceAll('\n', '\n  ').trimEnd()}\n`,
-    )
-  }
-  if (code.endsWith('_MASKED_AND_STARTED')) return changed('mask: true', 'mask: false')
-  if (code.endsWith('_NO_DISCOVERY')) {
-    const url = `https://discovery.etcd.io/${FRESH_TOKEN}`
-    const change = { kind: 'user-data', machine: '*', find: 'etcd:\n' } as const
-    return [{ kind: 'rebuild', changes: [{ ...change, put: `etcd:\n  discovery: ${url}\n` }] }]
-  }
-  if (code === 'BUTANE_NEVER_STARTED') {
-    return changed('name: etcd-member.service\n', 'name: etcd-member.service\nenabled: true\n')
-  }
-  if (code === 'CLOUD_CONFIG_NEVER_STARTED') {
-    if (message.endsWith('is masked.')) return changed('mask: true', 'command: start')
-    if (message.includes('only enabled')) return changed('enable: true', 'command: start')
-    const [, name = 'etcd.service'] = /starts (\S+\.service)/.exec(message) ?? []
-    const unit = `\n  - name: ${name}\n    command: start\n`
-    const hasUnits = /^ {1,3}units:\n/m.test(documents.get(machine) ?? '')
-    return hasUnits
-      ? changed('units:\n', `units:${unit}`)
-      : changed('coreos:\n', `coreos:\n  units:${unit}`)
-  }
-  return []
 }
 
 interface ErrorPattern {

@@ -16,7 +16,7 @@ export const loopbackAdvertised: DiagnosisRule = {
     const [first] = all
     // Who has written it well elsewhere is told of the place that counts.
     const isTwice = facts.flaws.some(
-      ({ code, message }) => code.endsWith('_SET_TWICE') && message.includes('PEER'),
+      ({ code, data }) => code.endsWith('_SET_TWICE') && String(data.variable).includes('PEER'),
     )
     if (first === undefined || machines.length < 2 || isTwice) return []
     const isOld = edition === '0.4'
