@@ -18,11 +18,11 @@ expect:
   - { by: 6s, journal: "YAML error: line 8: found a tab character", on: m2, source: coreos-cloudinit }
   - { by: 7s, event: { kind: config.rejected, machine: m3, line: 9 } }
   - { by: 7s, journal: "YAML error: line 8: could not find expected ':'", on: m3, source: coreos-cloudinit }
-  - { by: 8s, event: { kind: config.flawed, machine: m4, code: CLOUD_CONFIG_UNKNOWN_KEY, line: 4 } }
-  - { by: 9s, event: { kind: config.flawed, machine: m5, code: CLOUD_CONFIG_WRONG_TYPE, line: 10 } }
-  - { by: 10s, event: { kind: config.flawed, machine: m6, code: CLOUD_CONFIG_UNKNOWN_KEY, line: 6 } }
+  - { by: 8s, event: { kind: config.warning, machine: m4, code: CLOUD_CONFIG_UNKNOWN_KEY, line: 4 } }
+  - { by: 9s, event: { kind: config.warning, machine: m5, code: CLOUD_CONFIG_WRONG_TYPE, line: 10 } }
+  - { by: 10s, event: { kind: config.warning, machine: m6, code: CLOUD_CONFIG_UNKNOWN_KEY, line: 6 } }
   - { always: { event: { kind: process.started, machine: { matches: "m[2-5]" }, program: etcd }, count: 0 } }
-  - { by: 10s, event: { kind: cluster.founded, machine: m6, token: null } }
+  - { by: 10s, event: { kind: cluster.created, machine: m6, token: null } }
   - { at: 14s, registry: [m1], members: [m6], on: m6 }
   - { at: 14s, leaders: [m1, m6] }
   - { at: 14s, diagnosis: invalid-cloud-config, on: m2 }
@@ -45,15 +45,15 @@ story:
     when: { kind: config.rejected, machine: m3 }
   - step: 4
     say: m4's keys are not indented below coreos. That is valid YAML, so there is no error. The keys are just ignored.
-    when: { kind: config.flawed, machine: m4 }
+    when: { kind: config.warning, machine: m4 }
   - step: 5
     say: m5's units are a map instead of a list. etcd gets its settings, but is never started.
-    when: { kind: config.flawed, machine: m5 }
+    when: { kind: config.warning, machine: m5 }
   - step: 6
     say: In m6's text the word discovery is misspelt, so its etcd gets no token.
-    when: { kind: config.flawed, machine: m6 }
+    when: { kind: config.warning, machine: m6 }
   - step: 7
     say: It starts a cluster of its own and looks healthy.
-    when: { kind: cluster.founded, machine: m6 }
+    when: { kind: cluster.created, machine: m6 }
 remember: Valid YAML can still be wrong, and no log says so. `etcdsim validate` does.
 ends: 15s

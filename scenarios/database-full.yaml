@@ -95,15 +95,15 @@ story:
     known: true
   - step: 2
     say: Soon etcd says that its database is full. It has kept every old version of the key.
-    when: { kind: etcdctl.ended, code: 1 }
+    when: { kind: etcdctl.exited, code: 1 }
   - step: 3
     say: Now the writes of all programs are refused. Reads still work.
-    when: { kind: intervention.applied, does.id: other }
+    when: { kind: action.applied, does.id: other }
   - step: 4
     say: The operator deletes the key. That does not help, because the old versions are still there.
-    when: { kind: intervention.applied, does.id: delete }
+    when: { kind: action.applied, does.id: delete }
   - step: 5
     say: Three steps help. Compaction forgets the old versions, defragmentation makes the files small, and then the alarm can be disarmed.
-    when: { kind: intervention.applied, does.id: compact }
+    when: { kind: action.applied, does.id: compact }
 remember: etcd keeps all history until it is told otherwise. Switch automatic compaction on.
 ends: 36s

@@ -23,7 +23,7 @@ steps:
 expect:
   - { by: 3s, leader: m1 }
   - { by: 7s, leader: m1, followers: [m2] }
-  - { by: 10s, event: { kind: config.flawed, machine: m3, code: CLOUD_CONFIG_EMPTY_ADDRESS } }
+  - { by: 10s, event: { kind: config.warning, machine: m3, code: CLOUD_CONFIG_EMPTY_ADDRESS } }
   - { by: 10s, journal: "Advertised URL: parse :4001: missing protocol scheme", on: m3, source: etcd }
   - { at: 14s, registry: [m1, m2] }
   - { by: 19s, registry: [m1, m2, m3], members: [m1, m2, m3] }
@@ -46,13 +46,13 @@ story:
     say: m3's user-data comes from a file. It is read before the metadata service has written the address.
     when: { kind: machine.powered-on, machine: m3 }
     clauses:
-      - { text: It is read before, when: { kind: config.flawed, machine: m3 } }
+      - { text: It is read before, when: { kind: config.warning, machine: m3 } }
   - step: 5
     say: So the variable is replaced by nothing, and etcd ends.
     when: { kind: process.exited, machine: m3, program: etcd }
   - step: 6
     say: m3 reboots. Each boot reads everything again, and now the address is there.
-    when: { kind: intervention.applied, does.kind: reboot }
+    when: { kind: action.applied, does.kind: reboot }
   - step: 7
     say: The same text on the same machine, and now m3 joins.
     when: { kind: http.requested, machine: m3, path: /join }

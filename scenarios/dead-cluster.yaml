@@ -20,8 +20,8 @@ expect:
   - { by: 7d3m40s, exit: 1, on: m3 }
   - { at: 7d3m40s, leader: none, state: started }
   - { at: 7d3m40s, diagnosis: dead-cluster, on: m2 }
-  - { always: { event: { kind: cluster.founded, machine: m2 }, count: 0 } }
-  - { always: { event: { kind: cluster.founded, machine: m3 }, count: 0 } }
+  - { always: { event: { kind: cluster.created, machine: m2 }, count: 0 } }
+  - { always: { event: { kind: cluster.created, machine: m3 }, count: 0 } }
 story:
   - step: 1
     say: m1 starts a cluster and sets the mark.
@@ -29,7 +29,7 @@ story:
     known: true
   - step: 2
     say: A minute later m1 is gone for good.
-    when: { kind: intervention.applied, does.kind: crash }
+    when: { kind: action.applied, does.kind: crash }
   - step: 3
     say: A week later m1's address leaves the list. The mark never ends.
     when: { kind: store.expired, machine: discovery }
@@ -38,7 +38,7 @@ story:
     when: { kind: machine.powered-on, machine: m2 }
   - step: 5
     say: The mark says that a cluster was started, but the list has no other address. m2 can neither join nor start one, so it ends.
-    when: { kind: http.answered, machine: m2, status: 412 }
+    when: { kind: http.responded, machine: m2, status: 412 }
     clauses:
       - { text: it ends, when: { kind: process.exited, machine: m2 } }
   - step: 6

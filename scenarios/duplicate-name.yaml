@@ -23,11 +23,11 @@ story:
     known: true
   - step: 2
     say: When the list is complete, all three read it, find one name three times, and end.
-    when: { kind: discovery.refused, reason: duplicate-name }
+    when: { kind: discovery.failed, reason: duplicate-name }
   - step: 3
     say: systemd starts them again. Now the list refuses them, because their addresses are already on it. Only a new token helps.
     when: { kind: process.started, machine: m1, program: etcd }
     clauses:
-      - { text: the list refuses them, when: { kind: discovery.refused, reason: previously-registered } }
+      - { text: the list refuses them, when: { kind: discovery.failed, reason: previously-registered } }
 remember: Give each machine its own name, or none.
 ends: 40s

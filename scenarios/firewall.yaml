@@ -45,23 +45,23 @@ story:
       - { text: gets no answer, when: { kind: http.failed, machine: m2 } }
   - step: 3
     say: After three rounds it ends. Its log speaks of timeouts, as with a used token.
-    when: { kind: discovery.refused, machine: m2 }
+    when: { kind: discovery.failed, machine: m2 }
   - step: 4
     say: Is m1 dead? From m2, curl gets an answer from port 4001, where clients connect.
-    when: { kind: intervention.applied, does.id: client-port }
+    when: { kind: action.applied, does.id: client-port }
     clauses:
-      - { text: curl gets an answer, when: { kind: client.answered, id: client-port } }
+      - { text: curl gets an answer, when: { kind: client.responded, id: client-port } }
   - step: 5
     say: From port 7001 it gets none. So m1 is alive, and only this port is closed.
-    when: { kind: intervention.applied, does.id: peer-port }
+    when: { kind: action.applied, does.id: peer-port }
     clauses:
       - { text: it gets none, when: { kind: client.failed, id: peer-port } }
   - step: 6
     say: Now the firewall refuses instead of dropping. To m3 this looks like a machine without etcd.
-    when: { kind: intervention.applied, does.kind: firewall }
+    when: { kind: action.applied, does.kind: firewall }
   - step: 7
     say: The port is opened, and the next tries of both machines succeed.
-    when: { kind: intervention.applied, does.kind: firewall }
+    when: { kind: action.applied, does.kind: firewall }
     clauses:
       - { text: succeed, when: { kind: cluster.join-accepted, machine: m3 } }
 remember: A closed port looks like a dead machine. Ask each port with curl.

@@ -20,7 +20,7 @@ expect:
   - { at: 31s, response: through-proxy, status: 201 }
   - { at: 31s, store: { /message: hello }, on: m2 }
   - { at: 50s, journal: "invalid datadir. Both member and proxy directories exist.", on: m4 }
-  - { always: exactly-size-members }
+  - { always: discovery-size-respected }
   - { at: 60s, diagnosis: full-cluster, on: m4 }
 story:
   - step: 1
@@ -31,15 +31,15 @@ story:
     say: A fourth machine boots. It finds three other addresses on the list, so there is no place for it.
     when: { kind: machine.powered-on, machine: m4 }
     clauses:
-      - { text: there is no place for it, when: { kind: discovery.refused, machine: m4 } }
+      - { text: there is no place for it, when: { kind: discovery.failed, machine: m4 } }
   - step: 3
     say: It becomes a proxy. It has no data and no vote, and passes every request on to a member.
-    when: { kind: proxy.began, machine: m4 }
+    when: { kind: proxy.started, machine: m4 }
     clauses:
-      - { text: passes every request on, when: { kind: client.answered, id: through-proxy } }
+      - { text: passes every request on, when: { kind: client.responded, id: through-proxy } }
   - step: 4
     say: After a reboot it does not start any more. Its try to join has left one directory, the proxy another, and etcd does not accept both.
-    when: { kind: intervention.applied, does.kind: reboot }
+    when: { kind: action.applied, does.kind: reboot }
     clauses:
       - { text: does not start any more, when: { kind: process.exited, machine: m4, code: 1 } }
 remember: One machine too many becomes a proxy. It never takes a dead member's place.

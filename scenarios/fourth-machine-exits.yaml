@@ -15,7 +15,7 @@ expect:
   - { at: 25s, exit: 1, on: m4 }
   - { at: 25s, journal: "failed to join discovery cluster (discovery: cluster is full)", on: m4 }
   - { at: 25s, registry: [m1, m2, m3] }
-  - { always: exactly-size-members }
+  - { always: discovery-size-respected }
 story:
   - step: 1
     say: This token is for three machines, and three have become the cluster.

@@ -31,12 +31,12 @@ story:
     when: { kind: discovery.peers-listed, machine: m2 }
   - step: 3
     say: m2's etcd is killed and starts again. Its address is already on the list, so it is refused, now and at every start.
-    when: { kind: intervention.applied, does.kind: kill }
+    when: { kind: action.applied, does.kind: kill }
     clauses:
-      - { text: it is refused, when: { kind: discovery.refused, machine: m2 } }
+      - { text: it is refused, when: { kind: discovery.failed, machine: m2 } }
   - step: 4
     say: m1 accepts connections and answers none. This is how an unfinished cluster looks from outside.
-    when: { kind: intervention.applied, does.id: health }
+    when: { kind: action.applied, does.id: health }
     clauses:
       - { text: answers none, when: { kind: client.failed, id: health } }
 remember: A token for three starts nothing with two.

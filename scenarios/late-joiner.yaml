@@ -32,7 +32,7 @@ story:
     known: true
   - step: 2
     say: m3 loses its power. Its address stays on the list for up to a week.
-    when: { kind: intervention.applied, does.kind: crash }
+    when: { kind: action.applied, does.kind: crash }
   - step: 3
     say: A fourth machine boots with the same configuration and writes its address on the list, too.
     when: { kind: machine.powered-on, machine: m4 }

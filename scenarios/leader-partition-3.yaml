@@ -60,8 +60,8 @@ expect:
   - { at: 56s, store: { /colour: blue, /shape: null }, on: m1 }
   - { at: 56s, store: { /colour: blue, /shape: null }, on: m2 }
   - { at: 56s, store: { /colour: blue, /shape: null }, on: m3 }
-  - { always: one-leader-per-term }
-  - { always: committed-entries-stay }
+  - { always: election-safety }
+  - { always: committed-entries-durable }
 story:
   - step: 1
     say: m1 leads, m2 and m3 follow. All three store the colour green.
@@ -69,7 +69,7 @@ story:
     known: true
   - step: 2
     say: The network between m1 and the two others breaks. A write that m2 still hands on to m1 is lost.
-    when: { kind: intervention.applied, does.kind: partition }
+    when: { kind: action.applied, does.kind: partition }
   - step: 3
     say: m1 hears from no majority any more. After a second it gives up the lead by itself.
     when: { kind: journal.line, machine: m1, text: { contains: stepped down to follower } }
@@ -77,16 +77,16 @@ story:
     say: m2 and m3 are a majority. One of them is elected, and clients can write again.
     when: { kind: raft.became-leader, machine: { matches: "m2|m3" } }
     clauses:
-      - { text: clients can write again, when: { kind: client.answered, id: majority, status: 200 } }
+      - { text: clients can write again, when: { kind: client.responded, id: majority, status: 200 } }
   - step: 5
     say: A client that reads from m3 gets blue. A client that reads from m1 still gets green.
-    when: { kind: intervention.applied, does.id: old-side }
+    when: { kind: action.applied, does.id: old-side }
   - step: 6
     say: m1 knows no leader. So the client that writes red gets an error after seven seconds.
-    when: { kind: client.answered, id: minority }
+    when: { kind: client.responded, id: minority }
   - step: 7
     say: Meanwhile m1 has tried again and again to be elected. Each try has raised its term. Now the network works again.
-    when: { kind: intervention.applied, does.kind: heal }
+    when: { kind: action.applied, does.kind: heal }
   - step: 8
     say: m1's high term makes the healthy leader step down. m1 itself cannot win, because it lacks the newest writes.
     when: { kind: raft.became-follower, machine: { matches: "m2|m3" } }
@@ -94,6 +94,6 @@ story:
     say: One of the two others is elected again, and m1 gets what it has missed.
     when: { kind: raft.became-leader, machine: { matches: "m2|m3" } }
     clauses:
-      - { text: m1 gets what it has missed, when: { kind: client.answered, id: healed, body: { contains: blue } } }
+      - { text: m1 gets what it has missed, when: { kind: client.responded, id: healed, body: { contains: blue } } }
 remember: A member that comes back after a long cut can cost a healthy cluster its leader for some seconds.
 ends: 57s

@@ -67,8 +67,8 @@ expect:
   - { always: { store: { /colour: green }, on: m2 }, from: 16s, until: 42s }
   - { at: 61s, response: healed, status: 200, body: blue }
   - { at: 61s, store: { /colour: blue }, on: m1 }
-  - { always: one-leader-per-term }
-  - { always: committed-entries-stay }
+  - { always: election-safety }
+  - { always: committed-entries-durable }
 story:
   - step: 1
     say: m1 leads five members. All of them store the colour green.
@@ -76,7 +76,7 @@ story:
     known: true
   - step: 2
     say: The network breaks between two members and the three others. The leader, m1, is one of the two.
-    when: { kind: intervention.applied, does.kind: partition }
+    when: { kind: action.applied, does.kind: partition }
   - step: 3
     say: m1 has one follower left. Two of five are no majority, so it gives up the lead.
     when: { kind: journal.line, machine: m1, text: { contains: stepped down to follower } }
@@ -85,18 +85,18 @@ story:
     when: { kind: raft.became-candidate, machine: { matches: "m1|m2" } }
   - step: 5
     say: The three others have a leader, and clients can write there. A write through m2 has to wait.
-    when: { kind: intervention.applied, does.id: minority }
+    when: { kind: action.applied, does.id: minority }
     clauses:
-      - { text: clients can write there, when: { kind: client.answered, id: majority, status: 200 } }
+      - { text: clients can write there, when: { kind: client.responded, id: majority, status: 200 } }
   - step: 6
     say: A client that reads from m2 gets green, the old colour. A client that wants an answer by a majority has to wait, too.
-    when: { kind: intervention.applied, does.id: old-side }
+    when: { kind: action.applied, does.id: old-side }
   - step: 7
     say: After seven seconds the write gets an error (500), because there is no leader.
-    when: { kind: client.answered, id: minority }
+    when: { kind: client.responded, id: minority }
   - step: 8
     say: The network works again. The term of the two is far ahead.
-    when: { kind: intervention.applied, does.kind: heal }
+    when: { kind: action.applied, does.kind: heal }
   - step: 9
     say: Their high term makes the healthy leader of the three step down.
     when: { kind: raft.became-follower, machine: { matches: "m3|m4|m5" } }

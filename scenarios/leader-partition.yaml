@@ -39,7 +39,7 @@ story:
     known: true
   - step: 2
     say: The network between m1 and the two others breaks. All three keep running.
-    when: { kind: intervention.applied, does.kind: partition }
+    when: { kind: action.applied, does.kind: partition }
   - step: 3
     say: m2 and m3 hear nothing from their leader. They are two of three, a majority, so they may elect a new one.
     when: { kind: raft.became-candidate }
@@ -47,21 +47,21 @@ story:
       - { text: elect a new one, when: { kind: raft.became-leader } }
   - step: 4
     say: One client writes blue through m2, another writes red through m1. Blue is stored on two machines and counts. Red has to wait.
-    when: { kind: intervention.applied, does.id: minority }
+    when: { kind: action.applied, does.id: minority }
     clauses:
-      - { text: Blue is stored, when: { kind: client.answered, id: majority } }
+      - { text: Blue is stored, when: { kind: client.responded, id: majority } }
   - step: 5
     say: A client that reads from m3 gets blue. A client that reads from m1 still gets green, and no warning.
-    when: { kind: intervention.applied, does.id: old-side }
+    when: { kind: action.applied, does.id: old-side }
     clauses:
-      - { text: m1 still gets green, when: { kind: client.answered, id: old-side, body: { contains: green } } }
+      - { text: m1 still gets green, when: { kind: client.responded, id: old-side, body: { contains: green } } }
   - step: 6
     say: The network works again. m1 learns that there is a newer leader, and follows it.
-    when: { kind: intervention.applied, does.kind: heal }
+    when: { kind: action.applied, does.kind: heal }
     clauses:
       - { text: follows it, when: { kind: raft.became-follower, machine: m1 } }
   - step: 7
     say: m1 drops red, and the client that wrote it gets an error.
-    when: { kind: client.answered, id: minority }
+    when: { kind: client.responded, id: minority }
 remember: Only what a majority has stored is kept.
 ends: 60s

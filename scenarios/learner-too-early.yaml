@@ -54,15 +54,15 @@ story:
     known: true
   - step: 2
     say: Three of four would be needed then. Until m4 has its data, the loss of one old member would stop all writes. So the operator adds m4 as a learner, which has no vote.
-    when: { kind: intervention.applied, does.id: add }
+    when: { kind: action.applied, does.id: add }
   - step: 3
     say: The operator promotes m4 too early, and the members refuse. m4 has not caught up.
-    when: { kind: intervention.applied, does.id: too-early }
+    when: { kind: action.applied, does.id: too-early }
   - step: 4
     say: m4 starts and copies the data.
     when: { kind: process.started, machine: m4, program: etcd }
   - step: 5
     say: Seconds later m4 has all data. It is promoted, and now it votes.
-    when: { kind: intervention.applied, does.id: promote }
+    when: { kind: action.applied, does.id: promote }
 remember: A new member makes a cluster weaker until it has caught up. Add it as a learner.
 ends: 32s

@@ -50,17 +50,17 @@ story:
     known: true
   - step: 2
     say: The worker's machine dies. In ten seconds another worker should be able to take the job.
-    when: { kind: intervention.applied, does.kind: crash, does.machine: worker }
+    when: { kind: action.applied, does.kind: crash, does.machine: worker }
   - step: 3
     say: After six seconds the leader dies, too, and the cluster gets a new one.
-    when: { kind: intervention.applied, does.kind: crash, does.machine: m1 }
+    when: { kind: action.applied, does.kind: crash, does.machine: m1 }
     clauses:
       - { text: the cluster gets a new one, when: { kind: raft.became-leader } }
   - step: 4
     say: The new leader does not know how much time has passed. It gives the lease its full ten seconds again.
-    when: { kind: intervention.applied, does.id: still }
+    when: { kind: action.applied, does.id: still }
   - step: 5
     say: So the job is free after more than seventeen seconds, not after ten.
-    when: { kind: etcdctl.printed, id: wait, text: { contains: DELETE } }
+    when: { kind: etcdctl.output, id: wait, text: { contains: DELETE } }
 remember: A lease lasts at least its time, and sometimes much longer.
 ends: 42s

@@ -22,7 +22,7 @@ story:
     say: m1 writes its address on the list, 127.0.0.1, and starts the cluster.
     when: { kind: machine.powered-on, machine: m1 }
     clauses:
-      - { text: starts the cluster, when: { kind: cluster.founded, machine: m1 } }
+      - { text: starts the cluster, when: { kind: cluster.created, machine: m1 } }
   - step: 2
     say: m2 does the same, and finds 127.0.0.1 on the list. But on m2 this is m2 itself.
     when: { kind: machine.powered-on, machine: m2 }
@@ -35,12 +35,12 @@ story:
       - { text: and ends, when: { kind: process.exited, machine: m2 } }
   - step: 4
     say: On m1 curl gets an answer from 127.0.0.1. That proves nothing, because m1 asks itself.
-    when: { kind: intervention.applied, does.id: on-m1 }
+    when: { kind: action.applied, does.id: on-m1 }
     clauses:
-      - { text: gets an answer, when: { kind: client.answered, id: on-m1 } }
+      - { text: gets an answer, when: { kind: client.responded, id: on-m1 } }
   - step: 5
     say: On m2 it gets none. A machine must name an address at which the others can reach it.
-    when: { kind: intervention.applied, does.id: on-m2 }
+    when: { kind: action.applied, does.id: on-m2 }
     clauses:
       - { text: it gets none, when: { kind: client.failed, id: on-m2 } }
 remember: 127.0.0.1 means "myself" on every machine. A new token does not help.

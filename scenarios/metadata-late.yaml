@@ -47,7 +47,7 @@ story:
     when: { kind: datasource.failed, machine: m3 }
   - step: 5
     say: A reboot helps, because each boot asks again.
-    when: { kind: intervention.applied, does.kind: reboot }
+    when: { kind: action.applied, does.kind: reboot }
   - step: 6
     say: m3 joins.
     when: { kind: http.requested, machine: m3, path: /join }

@@ -36,7 +36,7 @@ expect:
   - { never: { event: { kind: raft.became-candidate } } }
   - { at: 18s, response: write, status: 201 }
   - { at: 18s, response: read, status: 200, body: hello }
-  - { always: one-leader-per-term }
+  - { always: election-safety }
   - { always: one-cluster-per-token }
 story:
   - step: 1
@@ -52,7 +52,7 @@ story:
     when: { kind: http.requested, machine: m1, path: { contains: _state } }
     clauses:
       - { text: m1 succeeds, when: { kind: discovery.state-created, machine: m1 } }
-      - { text: it starts the cluster, when: { kind: cluster.founded, machine: m1 } }
+      - { text: it starts the cluster, when: { kind: cluster.created, machine: m1 } }
       - { text: leads it, when: { kind: raft.became-leader, machine: m1 } }
   - step: 4
     say: m2 writes its address on the list, too. The mark is already set, so m2 must join. It reads the list and finds m1.

@@ -45,7 +45,7 @@ expect:
   - { by: 34s, exit: 1, on: m3 }
   - { by: 34s, journal: Peer address has existed, on: m3, source: etcd }
   - { by: 34s, journal: tries to join the cluster with existing URL, on: m1, source: etcd }
-  - { by: 34s, event: { kind: discovery.refused, machine: m3, reason: address-taken } }
+  - { by: 34s, event: { kind: discovery.failed, machine: m3, reason: address-taken } }
   - { at: 36s, response: removal, status: 200 }
   - { at: 36s, members: [m1, m2], on: m1 }
   - { by: 44s, leader: m1, followers: [m2, m3] }
@@ -60,7 +60,7 @@ story:
     known: true
   - step: 2
     say: m3 is installed anew. Its disk is empty and its name is new, but its address is the old one.
-    when: { kind: intervention.applied, does.kind: crash }
+    when: { kind: action.applied, does.kind: crash }
   - step: 3
     say: m3 writes its address on the list. Now the list has this address twice, under two names.
     when: { kind: process.started, machine: m3, program: etcd }
@@ -69,10 +69,10 @@ story:
     when: { kind: http.requested, machine: m3, path: /join }
   - step: 5
     say: m3 asks three times and ends. Without help this lasts half an hour, until the leader removes the dead member.
-    when: { kind: discovery.refused, machine: m3 }
+    when: { kind: discovery.failed, machine: m3 }
   - step: 6
     say: An operator removes the old m3 from the cluster.
-    when: { kind: intervention.applied, does.id: removal }
+    when: { kind: action.applied, does.id: removal }
   - step: 7
     say: Now the address is free, and m3 is let in.
     when: { kind: process.started, machine: m3, program: etcd }

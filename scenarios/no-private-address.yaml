@@ -11,7 +11,7 @@ machines:
   - { name: m3, private-ipv4: 10.10.10.3, provider: config-drive, boots: 8s, user-data: user-data/fixed-address.cloud-config.yaml }
 expect:
   - { by: 3s, leader: m1 }
-  - { by: 6s, event: { kind: config.flawed, machine: m2, code: CLOUD_CONFIG_EMPTY_ADDRESS, line: 8 } }
+  - { by: 6s, event: { kind: config.warning, machine: m2, code: CLOUD_CONFIG_EMPTY_ADDRESS, line: 8 } }
   - { by: 6s, event: { kind: config.applied, machine: m2 } }
   - { by: 6s, journal: "Advertised URL: parse :4001: missing protocol scheme", on: m2, source: etcd }
   - { by: 6s, exit: 1, on: m2 }
@@ -31,7 +31,7 @@ story:
     say: m2 reads the same text from a drive. The drive knows no address, so the variable is replaced by nothing.
     when: { kind: machine.powered-on, machine: m2 }
     clauses:
-      - { text: the variable is replaced by nothing, when: { kind: config.flawed, machine: m2 } }
+      - { text: the variable is replaced by nothing, when: { kind: config.warning, machine: m2 } }
   - step: 3
     say: There is no warning. etcd is started with the address :4001, a port without a host.
     when: { kind: process.started, machine: m2, program: etcd }

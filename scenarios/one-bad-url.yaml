@@ -58,7 +58,7 @@ story:
     known: true
   - step: 2
     say: m4 has a new address. A script tells the cluster, but writes 10.10.10.4:2380 without http:// in front. etcd accepts it.
-    when: { kind: intervention.applied, does.id: move }
+    when: { kind: action.applied, does.id: move }
   - step: 3
     say: m1, m2 and m3 end, one after the other. Only m4, the member with the wrong address, goes on.
     when: { kind: process.exited, program: etcd }

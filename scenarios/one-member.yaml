@@ -15,7 +15,7 @@ steps:
 expect:
   - { by: 5s, leader: m1, members: [m1] }
   - { at: 10s, event: { kind: server.listening, machine: m1 } }
-  - { always: one-leader-per-term }
+  - { always: election-safety }
 story:
   - step: 1
     say: etcd is told that it is the only member, so it waits for no other.

@@ -30,7 +30,7 @@ story:
     known: true
   - step: 2
     say: A client writes green through m2. m2 sends the client on to the leader, m1.
-    when: { kind: intervention.applied, does.id: write }
+    when: { kind: action.applied, does.id: write }
   - step: 3
     say: m1 puts the change into its log. It does not answer yet.
     when: { kind: raft.appended, machine: m1 }
@@ -43,17 +43,17 @@ story:
     say: Now a majority has stored the change, so it counts. m1 carries it out and tells the client.
     when: { kind: store.changed, machine: m1, key: /colour }
     clauses:
-      - { text: tells the client, when: { kind: client.answered, id: write } }
+      - { text: tells the client, when: { kind: client.responded, id: write } }
   - step: 6
     say: For a moment m3 still has the old value. A client that reads there gets red.
-    when: { kind: intervention.applied, does.id: early }
+    when: { kind: action.applied, does.id: early }
     clauses:
-      - { text: gets red, when: { kind: client.answered, id: early, body: { contains: red } } }
+      - { text: gets red, when: { kind: client.responded, id: early, body: { contains: red } } }
   - step: 7
     say: The next message of m1 says that the change counts. m2 and m3 carry it out, and all three have green.
     when: { kind: store.changed, machine: m2, key: /colour }
     clauses:
       - { text: m3 carry it out, when: { kind: store.changed, machine: m3, key: /colour } }
-      - { text: green, when: { kind: client.answered, id: late, body: { contains: green } } }
+      - { text: green, when: { kind: client.responded, id: late, body: { contains: green } } }
 remember: A write counts as soon as a majority has stored it.
 ends: 25s

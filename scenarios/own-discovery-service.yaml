@@ -13,7 +13,7 @@ steps:
   - { at: 15s, do: { host: { host: discovery, state: silent } } }
 expect:
   - { by: 8s, leader: m1 }
-  - { by: 7s, event: { kind: http.answered, machine: m1, from: discovery-3, status: 307 } }
+  - { by: 7s, event: { kind: http.responded, machine: m1, from: discovery-3, status: 307 } }
   - { by: 7s, event: { kind: discovery.state-created, machine: m1 } }
   - { by: 11s, leader: m1, followers: [m2] }
   - { at: 14s, registry: [m1, m2], state: started }
@@ -21,9 +21,9 @@ expect:
   - { by: 23s, event: { kind: discovery.state-found, machine: m3 } }
   - { by: 23s, leader: m1, followers: [m2, m3] }
   - { at: 24s, members: [m1, m2, m3], on: m3 }
-  - { always: { event: { kind: discovery.refused }, count: 0 } }
+  - { always: { event: { kind: discovery.failed }, count: 0 } }
   - { always: { leaders: [m1] }, from: 7s }
-  - { always: one-founder-per-token }
+  - { always: one-bootstrap-per-token }
 story:
   - step: 1
     say: Three machines keep the list. They are an ordinary etcd cluster, older than ours.
@@ -33,7 +33,7 @@ story:
     say: m1 boots. It asks the third of them, which is a follower and sends m1 on to the leader.
     when: { kind: machine.powered-on, machine: m1 }
     clauses:
-      - { text: sends m1 on, when: { kind: http.answered, machine: m1, status: 307 } }
+      - { text: sends m1 on, when: { kind: http.responded, machine: m1, status: 307 } }
   - step: 3
     say: The leader handles one request after the other, so only one machine can set the mark.
     when: { kind: http.requested, machine: m1, path: { contains: _state } }
@@ -44,7 +44,7 @@ story:
       - { text: finds m1, when: { kind: discovery.peers-listed, machine: m2 } }
   - step: 5
     say: The first machine of the service falls silent. The two others are a majority and elect a new leader.
-    when: { kind: intervention.applied, does.kind: host }
+    when: { kind: action.applied, does.kind: host }
     clauses:
       - { text: elect a new leader, when: { kind: raft.became-leader, machine: { matches: "discovery-[23]" } } }
   - step: 6

@@ -67,17 +67,17 @@ story:
     when: { kind: machine.paused, machine: A }
   - step: 3
     say: A cannot renew its lease. The lease ends, etcd gives the lock to B, and B updates the report.
-    when: { kind: etcdctl.printed, id: b1 }
+    when: { kind: etcdctl.output, id: b1 }
   - step: 4
     say: A wakes up in the middle of its work. It hears that its lock is lost, but the write is already on its way. So B's update is lost.
     when: { kind: machine.resumed, machine: A }
   - step: 5
     say: The same again, but now each write has a condition. The writer's lock key must still exist.
-    when: { kind: intervention.applied, does.id: a2 }
+    when: { kind: action.applied, does.id: a2 }
   - step: 6
     say: A's late write is refused, and the report stays as B wrote it.
     when: { kind: machine.resumed, machine: A }
     clauses:
-      - { text: is refused, when: { kind: etcdctl.ended, id: a-is-late } }
+      - { text: is refused, when: { kind: etcdctl.exited, id: a-is-late } }
 remember: A lock asks for order. A condition in the write enforces it.
 ends: 50s

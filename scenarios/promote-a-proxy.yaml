@@ -51,23 +51,23 @@ story:
     say: m4 comes with the same token, finds no free place and becomes a proxy.
     when: { kind: process.started, machine: m4, program: etcd }
     clauses:
-      - { text: becomes a proxy, when: { kind: proxy.began, machine: m4 } }
+      - { text: becomes a proxy, when: { kind: proxy.started, machine: m4 } }
   - step: 3
     say: The token can do no more for m4. To make it a member, an operator first adds its address to the members' own list.
-    when: { kind: intervention.applied, does.id: add }
+    when: { kind: action.applied, does.id: add }
   - step: 4
     say: The proxy is stopped and its disk emptied. With the proxy's files on it, etcd would not start as a member.
-    when: { kind: intervention.applied, does.kind: kill }
+    when: { kind: action.applied, does.kind: kill }
   - step: 5
     say: m4 starts without a token. It is given the list of all four, and told that their cluster exists.
     when: { kind: process.started, machine: m4, program: etcd }
   - step: 6
     say: m3 loses its power. The three others are a majority of four.
-    when: { kind: intervention.applied, does.kind: crash }
+    when: { kind: action.applied, does.kind: crash }
   - step: 7
     say: m4 is one of them. A client that reads from it gets an answer that a majority agrees to.
-    when: { kind: intervention.applied, does.id: as-member }
+    when: { kind: action.applied, does.id: as-member }
     clauses:
-      - { text: gets an answer, when: { kind: client.answered, id: as-member, status: 200 } }
+      - { text: gets an answer, when: { kind: client.responded, id: as-member, status: 200 } }
 remember: A proxy becomes a member like any new machine. Add it, empty its disk, start it.
 ends: 30s

@@ -93,7 +93,7 @@ expect:
   - { by: 90s, leader: m3, followers: [m1, m2] }
   - { at: 99s, members: [m1, m2, m3], on: m2 }
   - { at: 99s, store: { /colour: blue }, on: m2 }
-  - { always: one-leader-per-term }
+  - { always: election-safety }
 story:
   - step: 1
     say: m1 leads, m2 and m3 follow. All three store the colour green.
@@ -101,20 +101,20 @@ story:
     known: true
   - step: 2
     say: Two of three members die, and their disks with them. This majority never comes back.
-    when: { kind: intervention.applied, does.kind: crash }
+    when: { kind: action.applied, does.kind: crash }
   - step: 3
     say: m3 still answers simple reads. Without a majority no write succeeds.
-    when: { kind: intervention.applied, does.id: stale }
+    when: { kind: action.applied, does.id: stale }
     clauses:
-      - { text: no write succeeds, when: { kind: client.answered, id: refused, status: 500 } }
+      - { text: no write succeeds, when: { kind: client.responded, id: refused, status: 500 } }
   - step: 4
     say: A restart makes it worse. m3 waits for a leader before it answers clients, so now it does not even answer reads.
-    when: { kind: intervention.applied, does.kind: kill }
+    when: { kind: action.applied, does.kind: kill }
     clauses:
       - { text: does not even answer reads, when: { kind: client.failed, id: unserved } }
   - step: 5
     say: m3 is started with --force-new-cluster. It removes the two dead members from its list, without a vote.
-    when: { kind: intervention.applied, does.kind: kill }
+    when: { kind: action.applied, does.kind: kill }
     clauses:
       - { text: removes the two dead members, when: { kind: member.removed, machine: m3 } }
   - step: 6
@@ -122,17 +122,17 @@ story:
     when: { kind: raft.became-leader, machine: m3 }
   - step: 7
     say: An operator adds a new m1. Now the cluster has two members and needs both. m1 does not run yet, so writes fail.
-    when: { kind: intervention.applied, does.id: add-m1 }
+    when: { kind: action.applied, does.id: add-m1 }
     clauses:
-      - { text: writes fail, when: { kind: client.answered, id: one-of-two, status: 500 } }
+      - { text: writes fail, when: { kind: client.responded, id: one-of-two, status: 500 } }
   - step: 8
     say: m1 starts with an empty disk and gets all data. Two of two are a majority, and writes succeed.
     when: { kind: machine.powered-on, machine: m1 }
     clauses:
-      - { text: writes succeed, when: { kind: client.answered, id: two-of-two, status: 200 } }
+      - { text: writes succeed, when: { kind: client.responded, id: two-of-two, status: 200 } }
   - step: 9
     say: m2 is added and started in the same way. The cluster has three members again.
-    when: { kind: intervention.applied, does.id: add-m2 }
+    when: { kind: action.applied, does.id: add-m2 }
     clauses:
       - { text: has three members again, when: { kind: server.listening, machine: m2 } }
 remember: One survivor can start again with all data. Add the others one by one.

@@ -37,13 +37,13 @@ story:
     known: true
   - step: 2
     say: Two of three members lose their power. m1 goes on calling itself leader.
-    when: { kind: intervention.applied, does.kind: crash }
+    when: { kind: action.applied, does.kind: crash }
   - step: 3
     say: A client writes through m1. m1 cannot copy the write to another member, so the client gets no answer.
-    when: { kind: intervention.applied, does.id: hangs }
+    when: { kind: action.applied, does.id: hangs }
   - step: 4
     say: /lease should have ended nine seconds ago. m1 still returns it, because deleting is a write, too, and needs a majority.
-    when: { kind: intervention.applied, does.id: overdue }
+    when: { kind: action.applied, does.id: overdue }
   - step: 5
     say: m2 comes back. Two are a majority again.
     when: { kind: machine.powered-on, machine: m2, boot: 2 }

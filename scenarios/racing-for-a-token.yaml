@@ -19,11 +19,11 @@ expect:
   - { by: 8s, journal: joined the cluster via peer, on: m1, source: etcd }
   - { by: 8s, leader: m2, followers: [m1] }
   - { at: 9s, registry: [m1, m2], state: started, members: [m1, m2] }
-  - { always: { event: { kind: cluster.founded, machine: m1 }, count: 0 } }
+  - { always: { event: { kind: cluster.created, machine: m1 }, count: 0 } }
   - { always: { event: { kind: process.exited, program: etcd }, count: 0 } }
-  - { always: one-founder-per-token }
+  - { always: one-bootstrap-per-token }
   - { always: one-cluster-per-token }
-  - { never: { diagnosis: burnt-token } }
+  - { never: { diagnosis: token-state-without-cluster } }
 story:
   - step: 1
     say: Two machines with the same configuration are switched on at the same moment.
@@ -35,10 +35,10 @@ story:
     say: Only one request can set the mark. m2's is handled first, so m2 starts the cluster.
     when: { kind: http.requested, path: { contains: _state } }
     clauses:
-      - { text: m2 starts the cluster, when: { kind: cluster.founded, machine: m2 } }
+      - { text: m2 starts the cluster, when: { kind: cluster.created, machine: m2 } }
   - step: 4
     say: m1 has lost the race. It reads the list and finds m2.
-    when: { kind: http.answered, machine: m1, body: { contains: nodes } }
+    when: { kind: http.responded, machine: m1, body: { contains: nodes } }
   - step: 5
     say: m1 calls too early. m2 does not accept calls yet.
     when: { kind: http.failed, machine: m1, failure: refused }

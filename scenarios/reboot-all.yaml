@@ -27,8 +27,8 @@ expect:
   - { at: 32s, members: [m1, m2, m3], store: { /kept: "1" }, on: m3 }
   - { at: 34s, response: after, status: 200, body: '"value":"1"' }
   - { always: { event: { kind: process.exited, program: etcd, code: 1 }, count: 0 } }
-  - { always: { event: { kind: cluster.founded }, count: 0 }, from: 20s }
-  - { always: { event: { kind: discovery.refused }, count: 0 } }
+  - { always: { event: { kind: cluster.created }, count: 0 }, from: 20s }
+  - { always: { event: { kind: discovery.failed }, count: 0 } }
   - { never: { diagnosis: stale-token } }
 story:
   - step: 1
@@ -37,7 +37,7 @@ story:
     known: true
   - step: 2
     say: The power fails everywhere at once.
-    when: { kind: intervention.applied, does.kind: crash }
+    when: { kind: action.applied, does.kind: crash }
   - step: 3
     say: On the token's list this looks as if all members had died. But their disks are intact, and they boot again.
     when: { kind: machine.powered-on, machine: m1, boot: 2 }

@@ -31,10 +31,10 @@ story:
     known: true
   - step: 2
     say: m3 reboots. Two of three members are left, which is a majority.
-    when: { kind: intervention.applied, does.kind: reboot }
+    when: { kind: action.applied, does.kind: reboot }
   - step: 3
     say: So clients can still write.
-    when: { kind: intervention.applied, does.id: meanwhile }
+    when: { kind: action.applied, does.id: meanwhile }
   - step: 4
     say: m3 finds its data on the disk. It reads the list again, and calls the others.
     when: { kind: process.started, machine: m3, program: etcd }

@@ -24,7 +24,7 @@ expect:
   - { at: 24s, leader: m3, followers: [m1, m2], members: [m1, m2, m3], on: m1 }
   - { at: 24s, store: { /kept: "1", /meanwhile: "2" }, on: m1 }
   - { at: 24s, registry: [m1, m2, m3], state: started }
-  - { always: { event: { kind: cluster.founded }, count: 0 }, from: 5s }
+  - { always: { event: { kind: cluster.created }, count: 0 }, from: 5s }
   - { always: { leaders: [m3] }, from: 21s }
 story:
   - step: 1
@@ -33,7 +33,7 @@ story:
     known: true
   - step: 2
     say: m1 reboots. The others hear nothing from their leader any more.
-    when: { kind: intervention.applied, does.kind: reboot }
+    when: { kind: action.applied, does.kind: reboot }
   - step: 3
     say: After 200 to 400 milliseconds of silence one of them asks for votes.
     when: { kind: raft.became-candidate }

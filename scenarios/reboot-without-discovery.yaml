@@ -30,10 +30,10 @@ story:
     known: true
   - step: 2
     say: The discovery service disappears. No member notices, because none asks it any more.
-    when: { kind: intervention.applied, does.kind: discovery }
+    when: { kind: action.applied, does.kind: discovery }
   - step: 3
     say: All three lose their power at once.
-    when: { kind: intervention.applied, does.kind: crash }
+    when: { kind: action.applied, does.kind: crash }
   - step: 4
     say: They boot with the same configuration, and the token is still in it. But each finds its cluster on its own disk, and ignores the token.
     when: { kind: machine.powered-on, machine: m1, boot: 2 }
@@ -49,8 +49,8 @@ story:
     when: { kind: machine.powered-on, machine: m4 }
   - step: 7
     say: The three others do not need it. The key is still there.
-    when: { kind: intervention.applied, does.id: after }
+    when: { kind: action.applied, does.id: after }
     clauses:
-      - { text: The key is still there, when: { kind: client.answered, id: after, status: 200 } }
+      - { text: The key is still there, when: { kind: client.responded, id: after, status: 200 } }
 remember: A discovery service is for the first day of a cluster only.
 ends: 42s

@@ -22,13 +22,13 @@ expect:
   - { at: 19s, journal: falling back to proxy, on: m4 }
   - { at: 21s, response: strike, status: 200 }
   # Two sets of founders under one token: this is what the story warns of.
-  - { by: 25s, violated: exactly-size-members }
+  - { by: 25s, violated: discovery-size-respected }
   - { at: 29s, response: others, status: 201 }
   - { at: 31s, response: list, status: 200, body: "http://10.10.10.3:2380" }
   - { at: 34s, members: [m1, m2, m3], on: m1 }
   - { never: { event: { kind: server.listening, machine: m5 } } }
   - { at: 34s, response: unserved, failure: total-timeout }
-  - { at: 34s, diagnosis: rival-cluster, on: m5 }
+  - { at: 34s, diagnosis: split-brain, on: m5 }
 story:
   - step: 1
     say: m1, m2 and m3 have become a cluster by their token. m3 dies, and its disk with it.
@@ -38,10 +38,10 @@ story:
     say: An operator boots m4 with the same token, to replace m3. The list has three addresses, dead or not, so m4 becomes a proxy.
     when: { kind: machine.powered-on, machine: m4 }
     clauses:
-      - { text: m4 becomes a proxy, when: { kind: proxy.began, machine: m4 } }
+      - { text: m4 becomes a proxy, when: { kind: proxy.started, machine: m4 } }
   - step: 3
     say: The operator deletes m3's address from the token's list. The members do not notice, for they never read it again.
-    when: { kind: intervention.applied, does.id: strike }
+    when: { kind: action.applied, does.id: strike }
   - step: 4
     say: Now m5 finds a free place. It believes that it starts a new cluster together with m1 and m2.
     when: { kind: machine.powered-on, machine: m5 }
@@ -52,7 +52,7 @@ story:
     when: { kind: journal.line, machine: m5, text: { contains: cluster ID mismatch } }
   - step: 6
     say: m5 has no leader, so it answers no client. m1 and m2 still have the dead m3 on their list of members.
-    when: { kind: intervention.applied, does.id: unserved }
+    when: { kind: action.applied, does.id: unserved }
     clauses:
       - { text: answers no client, when: { kind: client.failed, id: unserved } }
 remember: A token starts a cluster. It cannot change one.

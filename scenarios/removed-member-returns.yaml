@@ -54,7 +54,7 @@ story:
     known: true
   - step: 2
     say: An operator removes m3. m3 learns of it, and its etcd ends.
-    when: { kind: intervention.applied, does.id: remove }
+    when: { kind: action.applied, does.id: remove }
     clauses:
       - { text: its etcd ends, when: { kind: process.exited, machine: m3 } }
   - step: 3
@@ -64,7 +64,7 @@ story:
       - { text: and ends, when: { kind: process.exited, machine: m3 } }
   - step: 4
     say: The operator adds m3 again. It gets a new id, but on its disk there is still the old one.
-    when: { kind: intervention.applied, does.id: add }
+    when: { kind: action.applied, does.id: add }
   - step: 5
     say: So m3 ends once more.
     when: { kind: process.started, machine: m3, program: etcd }
@@ -72,8 +72,8 @@ story:
       - { text: m3 ends, when: { kind: process.exited, machine: m3 } }
   - step: 6
     say: Its disk is emptied. Now m3 starts as a new member and gets all data from the others.
-    when: { kind: intervention.applied, does.kind: wipe }
+    when: { kind: action.applied, does.kind: wipe }
     clauses:
-      - { text: gets all data, when: { kind: client.answered, id: served, body: { contains: green } } }
+      - { text: gets all data, when: { kind: client.responded, id: served, body: { contains: green } } }
 remember: Removed is for ever. The machine can come back only as a new member, with an empty disk.
 ends: 45s

@@ -83,19 +83,19 @@ story:
     when: { kind: process.started, machine: m1, program: etcd }
     known: true
     clauses:
-      - { text: is refused, when: { kind: client.answered, id: too-early, status: 500 } }
+      - { text: is refused, when: { kind: client.responded, id: too-early, status: 500 } }
   - step: 2
     say: m3 dies, and its disk with it.
-    when: { kind: intervention.applied, does.kind: crash }
+    when: { kind: action.applied, does.kind: crash }
   - step: 3
     say: May m4 be added first? No. All members on the list must be alive, and the dead m3 is still on it.
-    when: { kind: intervention.applied, does.id: add-first }
+    when: { kind: action.applied, does.id: add-first }
   - step: 4
     say: By mistake the operator asks to remove the healthy m2. The members refuse, because m1 would be left with the dead m3.
-    when: { kind: intervention.applied, does.id: remove-a-living-one }
+    when: { kind: action.applied, does.id: remove-a-living-one }
   - step: 5
     say: So the dead member goes first. Its id never comes back.
-    when: { kind: intervention.applied, does.id: remove-the-dead-one }
+    when: { kind: action.applied, does.id: remove-the-dead-one }
   - step: 6
     say: m4 is started before it has been added. It compares its list with that of the members, and ends.
     when: { kind: process.started, machine: m4, program: etcd }
@@ -103,7 +103,7 @@ story:
       - { text: ends, when: { kind: process.exited, machine: m4 } }
   - step: 7
     say: Now m4 is added. The next addition has to wait until m4 runs.
-    when: { kind: intervention.applied, does.id: add }
+    when: { kind: action.applied, does.id: add }
   - step: 8
     say: m4 is started with the new list, and told that the cluster exists. It gets all data from the leader.
     when: { kind: process.started, machine: m4, program: etcd }
@@ -111,6 +111,6 @@ story:
       - { text: gets all data, when: { kind: server.listening, machine: m4 } }
   - step: 9
     say: Three members, all alive. A client can write through m4.
-    when: { kind: intervention.applied, does.id: after }
+    when: { kind: action.applied, does.id: after }
 remember: Remove the dead member, add the new one, then start it. No other order works.
 ends: 50s

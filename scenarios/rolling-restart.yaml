@@ -36,32 +36,32 @@ story:
     known: true
   - step: 2
     say: m3 reboots. Two of three members are left, a majority, so clients can write.
-    when: { kind: intervention.applied, does.kind: reboot }
+    when: { kind: action.applied, does.kind: reboot }
     clauses:
-      - { text: clients can write, when: { kind: client.answered, id: first } }
+      - { text: clients can write, when: { kind: client.responded, id: first } }
   - step: 3
     say: m3 follows again, so m2 may reboot.
-    when: { kind: intervention.applied, does.kind: reboot }
+    when: { kind: action.applied, does.kind: reboot }
     clauses:
       - { text: m2 may reboot, when: { kind: machine.powered-on, machine: m2, boot: 2 } }
   - step: 4
     say: The leader comes last. The others elect a new one by themselves, and clients can write.
-    when: { kind: intervention.applied, does.kind: reboot }
+    when: { kind: action.applied, does.kind: reboot }
     clauses:
       - { text: elect a new one, when: { kind: raft.became-leader } }
-      - { text: clients can write, when: { kind: client.answered, id: third } }
+      - { text: clients can write, when: { kind: client.responded, id: third } }
   - step: 5
     say: Now an operator is in a hurry, and reboots two machines at once.
-    when: { kind: intervention.applied, does.kind: reboot }
+    when: { kind: action.applied, does.kind: reboot }
   - step: 6
     say: One of three is no majority. The write waits, and fails.
-    when: { kind: intervention.applied, does.id: hasty }
+    when: { kind: action.applied, does.id: hasty }
     clauses:
       - { text: fails, when: { kind: client.failed, id: hasty } }
   - step: 7
     say: When a majority runs again, clients can write again.
-    when: { kind: intervention.applied, does.id: after }
+    when: { kind: action.applied, does.id: after }
     clauses:
-      - { text: clients can write again, when: { kind: client.answered, id: after } }
+      - { text: clients can write again, when: { kind: client.responded, id: after } }
 remember: Restart one member at a time, and wait until it follows again.
 ends: 55s

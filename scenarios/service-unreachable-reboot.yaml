@@ -35,10 +35,10 @@ story:
     known: true
   - step: 2
     say: The discovery service falls silent. The cluster does not notice.
-    when: { kind: intervention.applied, does.kind: discovery }
+    when: { kind: action.applied, does.kind: discovery }
   - step: 3
     say: m3 reboots. As at every start it asks the service, and waits two and a half seconds in vain.
-    when: { kind: intervention.applied, does.kind: reboot }
+    when: { kind: action.applied, does.kind: reboot }
     clauses:
       - { text: in vain, when: { kind: http.failed, machine: m3, to: discovery } }
   - step: 4

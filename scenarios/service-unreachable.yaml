@@ -19,7 +19,7 @@ expect:
   - { by: 4s, journal: "501: All the given peers are not reachable", on: m1, source: etcd }
   - { by: 4s, journal: "the new instance, must register itself to discovery service as required", on: m1, source: etcd }
   - { at: 13s, event: { kind: process.started, machine: m1, program: etcd }, count: 1 }
-  - { at: 14s, event: { kind: discovery.refused, machine: m1, reason: service-unreachable }, count: 2 }
+  - { at: 14s, event: { kind: discovery.failed, machine: m1, reason: service-unreachable }, count: 2 }
   - { at: 19s, registry: [], state: none, leader: none }
   - { at: 19s, diagnosis: service-unreachable, on: m1 }
   - { by: 25s, leader: m1, members: [m1] }
@@ -35,15 +35,15 @@ story:
     when: { kind: process.started, machine: m1, program: etcd }
   - step: 3
     say: m1 belongs to no cluster and cannot register, so its etcd ends. systemd starts it again ten seconds later.
-    when: { kind: discovery.refused, machine: m1 }
+    when: { kind: discovery.failed, machine: m1 }
   - step: 4
     say: Now the service refuses at once. The next try is shorter, and ends in the same way.
-    when: { kind: intervention.applied, does.kind: discovery, does.state: refusing }
+    when: { kind: action.applied, does.kind: discovery, does.state: refusing }
   - step: 5
     say: The service works again. At its next try m1 starts the cluster.
-    when: { kind: intervention.applied, does.kind: discovery, does.state: up }
+    when: { kind: action.applied, does.kind: discovery, does.state: up }
     clauses:
-      - { text: m1 starts the cluster, when: { kind: cluster.founded, machine: m1 } }
+      - { text: m1 starts the cluster, when: { kind: cluster.created, machine: m1 } }
   - step: 6
     say: m2 boots later, and for m2 all is as usual.
     when: { kind: machine.powered-on, machine: m2 }

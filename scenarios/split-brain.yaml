@@ -31,7 +31,7 @@ expect:
   - { by: 118s, members: [m4, m5], on: m5 }
   - { at: 118s, members: [m1, m2, m3], on: m1 }
   - { by: 110s, violated: one-cluster-per-token }
-  - { by: 110s, violated: one-founder-per-token }
+  - { by: 110s, violated: one-bootstrap-per-token }
   - { at: 125s, response: old, status: 201 }
   - { at: 125s, response: new, status: 201 }
   - { at: 145s, response: read-old, status: 200, body: old }
@@ -47,13 +47,13 @@ story:
     when: { kind: machine.powered-on, machine: m4 }
   - step: 3
     say: m4 gives up, and that is right. The old members are alive, m4 just cannot reach them.
-    when: { kind: discovery.refused, machine: m4 }
+    when: { kind: discovery.failed, machine: m4 }
   - step: 4
     say: Now we plant a bug. m4 takes silence for death.
-    when: { kind: intervention.applied, does.kind: bug }
+    when: { kind: action.applied, does.kind: bug }
   - step: 5
     say: m4 starts a second cluster under the same token.
-    when: { kind: cluster.founded, machine: m4 }
+    when: { kind: cluster.created, machine: m4 }
   - step: 6
     say: m5 boots again, finds m4 alive and is let in. Each cluster has a leader and members now.
     when: { kind: machine.powered-on, machine: m5, boot: 2 }
@@ -61,11 +61,11 @@ story:
       - { text: is let in, when: { kind: cluster.join-accepted, machine: m5 } }
   - step: 7
     say: One client writes "old" to /owner in the first cluster, another writes "new" in the second. Both are told that it worked.
-    when: { kind: intervention.applied, does.id: old }
+    when: { kind: action.applied, does.id: old }
   - step: 8
     say: The network works again, but there are still two clusters, and /owner has two values.
-    when: { kind: intervention.applied, does.kind: heal }
+    when: { kind: action.applied, does.kind: heal }
     clauses:
-      - { text: /owner has two values, when: { kind: client.answered, id: read-new, body: { contains: new } } }
+      - { text: /owner has two values, when: { kind: client.responded, id: read-new, body: { contains: new } } }
 remember: Silence is not death. A machine that takes it for death makes two clusters out of one.
 ends: 150s

@@ -30,7 +30,7 @@ expect:
   - { at: 39s, response: write, status: 201 }
   - { at: 39s, registry: [m1, m2, m3, m4, m5] }
   - { always: { leaders: [m1] }, from: 5s }
-  - { always: { event: { kind: discovery.refused }, count: 0 } }
+  - { always: { event: { kind: discovery.failed }, count: 0 } }
   - { never: { diagnosis: stale-token } }
 story:
   - step: 1
@@ -39,7 +39,7 @@ story:
     known: true
   - step: 2
     say: m4 and m3 are switched off, and an operator removes them from the cluster.
-    when: { kind: intervention.applied, does.kind: crash }
+    when: { kind: action.applied, does.kind: crash }
   - step: 3
     say: Their addresses stay on the list for a week. A new machine finds them there.
     when: { kind: machine.powered-on, machine: m5 }

@@ -45,7 +45,7 @@ expect:
   - { by: 42s, journal: connection refused, on: m4, source: etcd }
   - { by: 42s, journal: fail joining the cluster via given peers after 3 retries, on: m4, source: etcd }
   - { at: 50s, diagnosis: stale-token, on: m4 }
-  - { always: { event: { kind: cluster.founded, machine: m4 }, count: 0 } }
+  - { always: { event: { kind: cluster.created, machine: m4 }, count: 0 } }
 story:
   - step: 1
     say: m1, m2 and m3 are a cluster.
@@ -53,7 +53,7 @@ story:
     known: true
   - step: 2
     say: etcd is killed on all three. The machines keep running.
-    when: { kind: intervention.applied, does.kind: kill }
+    when: { kind: action.applied, does.kind: kill }
   - step: 3
     say: m4 boots with the same discovery URL.
     when: { kind: machine.powered-on, machine: m4 }
@@ -62,7 +62,7 @@ story:
     when: { kind: http.failed, machine: m4 }
   - step: 5
     say: m4 ends. It cannot know that the token was used before.
-    when: { kind: discovery.refused, machine: m4 }
+    when: { kind: discovery.failed, machine: m4 }
     clauses:
       - { text: m4 ends, when: { kind: process.exited, machine: m4 } }
 remember: New machines with an old token look for the old cluster, and never start their own.

@@ -26,7 +26,7 @@ story:
     known: true
   - step: 2
     say: m3 reboots. systemd starts the enabled unit at once, and etcd before it.
-    when: { kind: intervention.applied, does.kind: reboot }
+    when: { kind: action.applied, does.kind: reboot }
     clauses:
       - { text: etcd before it, when: { kind: process.started, machine: m3, program: etcd } }
   - step: 3
@@ -39,8 +39,8 @@ story:
       - { text: crashes, when: { kind: process.exited, machine: m1, code: 2 } }
   - step: 5
     say: m2 is left alone, because it cannot reach m3 either. A write through m2 fails.
-    when: { kind: intervention.applied, does.id: after }
+    when: { kind: action.applied, does.id: after }
     clauses:
-      - { text: fails, when: { kind: client.answered, id: after, status: 500 } }
+      - { text: fails, when: { kind: client.responded, id: after, status: 500 } }
 remember: An enabled unit starts etcd before its settings are written.
 ends: 31s

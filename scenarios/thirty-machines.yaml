@@ -44,7 +44,7 @@ expect:
   - { by: 3s, leader: m1 }
   - { by: 12s, leader: m1, followers: [m2, m3, m4, m5, m6, m7, m8, m9] }
   - { at: 39s, members: [m1, m2, m3, m4, m5, m6, m7, m8, m9], on: m1 }
-  - { at: 39s, event: { kind: discovery.refused, reason: cluster-full }, count: 21 }
+  - { at: 39s, event: { kind: discovery.failed, reason: cluster-full }, count: 21 }
   - { at: 39s, journal: starting in standby mode, on: m10, source: etcd }
   - { at: 39s, journal: starting in standby mode, on: m30, source: etcd }
   - { at: 37s, response: redirected, status: 307 }
@@ -79,10 +79,10 @@ story:
     known: true
   - step: 5
     say: A client may ask any of them. The standby m30 sends it on to the leader.
-    when: { kind: intervention.applied, does.id: redirected }
+    when: { kind: action.applied, does.id: redirected }
   - step: 6
     say: m5, a member, loses its power. It still counts as a member.
-    when: { kind: intervention.applied, does.kind: crash }
+    when: { kind: action.applied, does.kind: crash }
   - step: 7
     say: Thirty seconds later the leader removes m5. (Without our setting it waits half an hour.)
     when: { kind: member.removed, machine: m1 }

@@ -48,15 +48,15 @@ story:
     known: true
   - step: 2
     say: At this moment the network cuts m2 off from the two others. m1 and m3 store the write. They are a majority, so it counts, but m2 does not hear of it.
-    when: { kind: intervention.applied, does.kind: partition }
+    when: { kind: action.applied, does.kind: partition }
   - step: 3
     say: After seven seconds m2 tells the client that the request timed out.
-    when: { kind: etcdctl.ended, id: pay }
+    when: { kind: etcdctl.exited, id: pay }
   - step: 4
     say: The client asks m3, and the invoice is paid.
-    when: { kind: intervention.applied, does.id: look }
+    when: { kind: action.applied, does.id: look }
   - step: 5
     say: If the client had paid again at once, the money would have gone twice. So it reads first, or writes with a condition.
-    when: { kind: intervention.applied, does.id: pay-again }
+    when: { kind: action.applied, does.id: pay-again }
 remember: "\"Timed out\" means \"I do not know\", not \"no\"."
 ends: 28s

@@ -9,9 +9,9 @@ machines:
   - { name: m1, private-ipv4: 10.10.10.1, boots: 0s, user-data: user-data/token-placeholder.cloud-config.yaml }
   - { name: m2, private-ipv4: 10.10.10.2, boots: 2s, user-data: user-data/token-placeholder.cloud-config.yaml }
 expect:
-  - { by: 2s, event: { kind: config.flawed, machine: m1, code: CLOUD_CONFIG_TOKEN_PLACEHOLDER, line: 6 } }
+  - { by: 2s, event: { kind: config.warning, machine: m1, code: CLOUD_CONFIG_TOKEN_PLACEHOLDER, line: 6 } }
   - { by: 2s, event: { kind: config.applied, machine: m1 } }
-  - { by: 2s, event: { kind: http.answered, machine: m1, status: 404 } }
+  - { by: 2s, event: { kind: http.responded, machine: m1, status: 404 } }
   - { by: 2s, exit: 1, on: m1 }
   - { by: 4s, exit: 1, on: m2 }
   - { by: 2s, journal: must register itself to discovery service as required, on: m1, source: etcd }
@@ -33,7 +33,7 @@ story:
     when: { kind: http.requested, machine: m1 }
   - step: 4
     say: Without a list etcd ends. systemd starts it again every ten seconds.
-    when: { kind: discovery.refused, machine: m1 }
+    when: { kind: discovery.failed, machine: m1 }
   - step: 5
     say: m2 has the same configuration, and its etcd ends, too.
     when: { kind: machine.powered-on, machine: m2 }

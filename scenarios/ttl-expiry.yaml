@@ -33,7 +33,7 @@ story:
     when: { kind: http.failed, machine: m2 }
   - step: 4
     say: After a minute m2 is switched off. Its address stays on the list.
-    when: { kind: intervention.applied, does.kind: stop }
+    when: { kind: action.applied, does.kind: stop }
   - step: 5
     say: m1 writes its own address again every 21 hours, as long as it runs.
     when: { kind: discovery.heartbeat-sent, machine: m1 }

@@ -55,7 +55,7 @@ expect:
   - { by: 46s, event: { kind: store.expired, machine: m3, key: /lease } }
   - { at: 51s, response: gone, status: 404, body: '"errorCode":100' }
   - { at: 51s, response: alive, status: 200, body: '"ttl":26' }
-  - { always: applied-state-agrees }
+  - { always: state-machine-safety }
 story:
   - step: 1
     say: Three keys are written, to end after three, ten and sixty seconds. etcd notes the moment at which each ends.
@@ -66,16 +66,16 @@ story:
     when: { kind: store.expired, machine: m1, key: /short }
   - step: 3
     say: m1 and m2 are killed. m3 has no leader any more.
-    when: { kind: intervention.applied, does.kind: kill }
+    when: { kind: action.applied, does.kind: kill }
   - step: 4
     say: m3 still answers simple reads. /lease has four seconds left.
-    when: { kind: intervention.applied, does.id: in-time }
+    when: { kind: action.applied, does.id: in-time }
   - step: 5
     say: /lease should have ended ten seconds ago. m3 still returns it, because deleting is a write, too, and needs a majority.
-    when: { kind: intervention.applied, does.id: overdue }
+    when: { kind: action.applied, does.id: overdue }
   - step: 6
     say: Its owner cannot renew it either. That is a write, too, and gets an error after seven seconds.
-    when: { kind: client.answered, id: refresh }
+    when: { kind: client.responded, id: refresh }
   - step: 7
     say: m1 comes back. Two of three elect a leader.
     when: { kind: process.started, machine: m1, program: etcd }

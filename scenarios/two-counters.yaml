@@ -63,17 +63,17 @@ story:
     known: true
   - step: 2
     say: Each adds one and writes 8.
-    when: { kind: intervention.applied, does.id: write-1 }
+    when: { kind: action.applied, does.id: write-1 }
   - step: 3
     say: Two visitors came, but the counter has grown by one. Both writes succeeded, without a warning.
-    when: { kind: intervention.applied, does.id: lost }
+    when: { kind: action.applied, does.id: lost }
   - step: 4
     say: Two more visitors come. Now both servers write with a condition. /visitors must not have changed since it was read.
-    when: { kind: intervention.applied, does.id: first }
+    when: { kind: action.applied, does.id: first }
   - step: 5
     say: The first write succeeds. The second is refused, so that server reads 9 and writes 10.
-    when: { kind: etcdctl.ended, id: second }
+    when: { kind: etcdctl.exited, id: second }
     clauses:
-      - { text: writes 10, when: { kind: etcdctl.ended, id: again } }
+      - { text: writes 10, when: { kind: etcdctl.exited, id: again } }
 remember: Reading and then writing are two steps. A transaction makes them one.
 ends: 25s

@@ -35,16 +35,16 @@ story:
       - { text: m2 joins, when: { kind: cluster.join-accepted, machine: m2 } }
   - step: 3
     say: m2 loses its power.
-    when: { kind: intervention.applied, does.kind: crash }
+    when: { kind: action.applied, does.kind: crash }
   - step: 4
     say: m1 runs and leads, but one of two is no majority. A client can still read, but its write has to wait.
-    when: { kind: intervention.applied, does.id: stuck }
+    when: { kind: action.applied, does.id: stuck }
     clauses:
-      - { text: A client can still read, when: { kind: client.answered, id: read } }
+      - { text: A client can still read, when: { kind: client.responded, id: read } }
   - step: 5
     say: Only when m2 is back, the write succeeds. A third member would have saved the wait.
     when: { kind: machine.powered-on, machine: m2, boot: 2 }
     clauses:
-      - { text: the write succeeds, when: { kind: client.answered, id: stuck, status: 200 } }
+      - { text: the write succeeds, when: { kind: client.responded, id: stuck, status: 200 } }
 remember: Two members are worse than one. Lose either, and all writes stop.
 ends: 55s

@@ -22,7 +22,7 @@ expect:
   - { at: 31s, response: after, status: 200, body: '"value":"1"' }
   - { always: { leaders: [m1] }, from: 5s }
   - { always: { event: { kind: member.added, machine: m1 }, count: 0 }, from: 20s }
-  - { always: { event: { kind: discovery.refused }, count: 0 } }
+  - { always: { event: { kind: discovery.failed }, count: 0 } }
 story:
   - step: 1
     say: m1, m2 and m3 are a cluster and store the key /kept.
@@ -30,7 +30,7 @@ story:
     known: true
   - step: 2
     say: m3 loses its power and its disk. For the others it is a member that does not answer.
-    when: { kind: intervention.applied, does.kind: crash }
+    when: { kind: action.applied, does.kind: crash }
   - step: 3
     say: m3 comes back with an empty disk. But its name is the same, because it is the id of the machine.
     when: { kind: machine.powered-on, machine: m3, boot: 2 }

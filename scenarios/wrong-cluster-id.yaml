@@ -86,24 +86,24 @@ story:
     when: { kind: journal.line, machine: m1, text: { contains: cluster ID mismatch } }
   - step: 4
     say: m4 waits for votes that never come. Until it has a leader it answers no client.
-    when: { kind: intervention.applied, does.id: unserved }
+    when: { kind: action.applied, does.id: unserved }
     clauses:
       - { text: it answers no client, when: { kind: client.failed, id: unserved } }
   - step: 5
     say: The setting is corrected. But m4's disk already belongs to the wrong cluster, and the disk counts more.
-    when: { kind: intervention.applied, does.kind: kill }
+    when: { kind: action.applied, does.kind: kill }
   - step: 6
     say: So m4 still does not answer.
-    when: { kind: intervention.applied, does.id: still-unserved }
+    when: { kind: action.applied, does.id: still-unserved }
     clauses:
       - { text: does not answer, when: { kind: client.failed, id: still-unserved } }
   - step: 7
     say: The disk is emptied. Now m4 asks the others for their list, and joins their cluster.
-    when: { kind: intervention.applied, does.kind: crash }
+    when: { kind: action.applied, does.kind: crash }
   - step: 8
     say: m4 is a member now. A disk that has belonged to another cluster must be emptied first.
-    when: { kind: intervention.applied, does.id: served }
+    when: { kind: action.applied, does.id: served }
     clauses:
-      - { text: m4 is a member now, when: { kind: client.answered, id: served, body: { contains: blue } } }
+      - { text: m4 is a member now, when: { kind: client.responded, id: served, body: { contains: blue } } }
 remember: Start an added member with the state "existing". A wrong start stays on its disk.
 ends: 55s

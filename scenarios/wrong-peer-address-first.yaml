@@ -43,14 +43,14 @@ story:
     when: { kind: http.failed, machine: m2 }
   - step: 4
     say: After three rounds of silence m2's etcd ends. To m2 it looks as if m1 were dead.
-    when: { kind: discovery.refused, machine: m2 }
+    when: { kind: discovery.failed, machine: m2 }
   - step: 5
     say: m3 is near m2 and could reach it, but m2 runs no etcd. So m3 ends, too.
-    when: { kind: discovery.refused, machine: m3 }
+    when: { kind: discovery.failed, machine: m3 }
   - step: 6
     say: curl shows the cause. The private address does not answer, the public one does.
-    when: { kind: intervention.applied, does.id: private }
+    when: { kind: action.applied, does.id: private }
     clauses:
-      - { text: the public one does, when: { kind: client.answered, id: public } }
+      - { text: the public one does, when: { kind: client.responded, id: public } }
 remember: etcd gives out the address that it is told, right or wrong. Other regions need a public one.
 ends: 36s

@@ -27,7 +27,7 @@ expect:
   - { at: 29s, diagnosis: unreachable-peer-address, on: m2 }
   - { never: { diagnosis: unreachable-peer-address, on: m1 } }
   - { never: { diagnosis: unreachable-peer-address, on: m3 } }
-  - { always: { event: { kind: cluster.lineage-learnt, machine: m2 }, count: 0 } }
+  - { always: { event: { kind: cluster.id-learned, machine: m2 }, count: 0 } }
 story:
   - step: 1
     say: m1 gives out a public address, as it should. It starts the cluster, and clients can write.
@@ -43,11 +43,11 @@ story:
       - { text: is let in, when: { kind: cluster.join-accepted, machine: m2 } }
   - step: 4
     say: But m1 cannot reach m2's private address. So it cannot copy a write to m2, and the write has to wait.
-    when: { kind: intervention.applied, does.id: after }
+    when: { kind: action.applied, does.id: after }
   - step: 5
     say: m3 has done everything right and is not let in either. Adding a member is a write, too.
     when: { kind: machine.powered-on, machine: m3 }
     clauses:
-      - { text: not let in, when: { kind: discovery.refused, machine: m3 } }
+      - { text: not let in, when: { kind: discovery.failed, machine: m3 } }
 remember: One member that cannot be reached stops a cluster of two.
 ends: 30s

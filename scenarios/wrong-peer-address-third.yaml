@@ -42,15 +42,15 @@ story:
       - { text: is let in, when: { kind: cluster.join-accepted, machine: m3 } }
   - step: 4
     say: But the leader cannot reach m3. m1 and m2 are two of three and can write. A client that reads from m3 finds nothing.
-    when: { kind: intervention.applied, does.id: write }
+    when: { kind: action.applied, does.id: write }
     clauses:
-      - { text: finds nothing, when: { kind: client.answered, id: empty, status: 404 } }
+      - { text: finds nothing, when: { kind: client.responded, id: empty, status: 404 } }
   - step: 5
     say: Then m2 loses its power. With a healthy third member that would do no harm.
-    when: { kind: intervention.applied, does.kind: crash }
+    when: { kind: action.applied, does.kind: crash }
   - step: 6
     say: Now m3's vote is needed, and nobody can reach m3. The write gets no answer.
-    when: { kind: intervention.applied, does.id: stuck }
+    when: { kind: action.applied, does.id: stuck }
     clauses:
       - { text: gets no answer, when: { kind: client.failed, id: stuck } }
 remember: A member that cannot be reached does no harm until you need its vote.

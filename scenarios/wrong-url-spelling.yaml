@@ -12,8 +12,8 @@ machines:
 expect:
   - { at: 20s, registry: [m1, m2, m3] }
   - { at: 30s, journal: "cluster ID mismatch", on: m3 }
-  - { by: 10s, violated: exactly-size-members }
-  - { at: 40s, diagnosis: rival-cluster, on: m3 }
+  - { by: 10s, violated: discovery-size-respected }
+  - { at: 40s, diagnosis: split-brain, on: m3 }
 story:
   - step: 1
     say: m1 and m2 have the same discovery URL. m3's has a slash at the end. The list takes all three.

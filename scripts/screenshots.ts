@@ -30,7 +30,7 @@ const PICTURES: readonly Picture[] = [
   ...[1, 2, 3, 4, 5, 6, 7].map((steps) => ({ name: `playground/step-${steps}`, steps, ...FILM })),
   { name: 'playground/split-brain', hash: '#s=split-brain', steps: 6 },
   { name: 'playground/thirty-machines', hash: '#s=thirty-machines', steps: 5 },
-  { name: 'playground/two-election-winners', hash: '#s=two-bosses', steps: 3 },
+  { name: 'playground/two-election-winners', hash: '#s=two-election-winners', steps: 3 },
   { name: 'playground/phone', steps: 4, size: PHONE },
 ]
 

@@ -2,7 +2,7 @@ title: "The applied index is saved before its data"
 source: the planted bug applied-index-ahead, made small by etcdsim shrink
 edition: "3.4"
 seed: "1"
-fails: applied-state-agrees
+fails: state-machine-safety
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }

@@ -2,7 +2,7 @@ title: "A machine that reaches no listed peer takes them all for dead and founds
 source: the planted bug assume-dead-means-new, made small by etcdsim shrink
 edition: "0.4"
 seed: "1"
-fails: one-founder-per-token
+fails: one-bootstrap-per-token
 start: 2014-08-10T00:00:00Z
 discovery: { url: http://10.10.10.200/506f6c1bc729377252232a0121247119, names: [ discovery.etcd.io ], ip: 10.10.10.200 }
 machines:

@@ -2,7 +2,7 @@ title: "A machine that comes too late takes the last seat of a full token for it
 source: the planted bug discovery-over-admission, made small by etcdsim shrink
 edition: "3.4"
 seed: "1"
-fails: exactly-size-members
+fails: discovery-size-respected
 start: 2014-08-10T00:00:00Z
 discovery: { url: http://10.10.10.200/506f6c1bc729377252232a0121247119, names: [ discovery.etcd.io ], size: 3, ip: 10.10.10.200 }
 machines:

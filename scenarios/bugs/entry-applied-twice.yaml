@@ -2,7 +2,7 @@ title: "Who starts again applies the last request a second time"
 source: the planted bug entry-applied-twice
 edition: "3.4"
 seed: "1"
-fails: applied-state-agrees
+fails: state-machine-safety
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }

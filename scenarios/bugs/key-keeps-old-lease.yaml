@@ -2,7 +2,7 @@ title: "A key that is written again under another lease goes with the first one"
 source: the planted bug key-keeps-old-lease
 edition: "3.4"
 seed: "1"
-fails: lease-keys-together
+fails: lease-revoke-atomic
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }

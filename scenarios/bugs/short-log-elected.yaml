@@ -2,7 +2,7 @@ title: "A voter does not compare logs"
 source: the planted bug short-log-elected, made small by etcdsim shrink
 edition: "3.4"
 seed: "3"
-fails: committed-entries-stay
+fails: committed-entries-durable
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }

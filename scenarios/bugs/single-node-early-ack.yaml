@@ -2,7 +2,7 @@ title: "The only member of a cluster answers a writer before its disk has the en
 source: the planted bug single-node-early-ack, made small by etcdsim shrink
 edition: "3.4"
 seed: "1"
-fails: committed-entries-stay
+fails: committed-entries-durable
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }

@@ -2,7 +2,7 @@ title: "Who starts from a snapshot knows keys and no leases"
 source: the planted bug snapshot-without-leases
 edition: "3.4"
 seed: "1"
-fails: applied-state-agrees
+fails: state-machine-safety
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }

@@ -2,7 +2,7 @@ title: "Two members are removed at once, and do not know it"
 source: the planted bug two-changes-at-once
 edition: "3.4"
 seed: "1"
-fails: committed-entries-stay
+fails: committed-entries-durable
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }

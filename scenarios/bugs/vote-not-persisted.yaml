@@ -2,7 +2,7 @@ title: "A member that starts again has forgotten whom it voted for"
 source: the planted bug vote-not-persisted, made small by etcdsim shrink
 edition: "3.4"
 seed: "1"
-fails: one-leader-per-term
+fails: election-safety
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }

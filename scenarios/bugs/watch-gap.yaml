@@ -2,7 +2,7 @@ title: "A client that goes on waiting from a change it names is told only of wha
 source: the planted bug watch-gap, made small by etcdsim shrink
 edition: "3.4"
 seed: "1"
-fails: watch-events-complete
+fails: v2-watch-reliable
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }

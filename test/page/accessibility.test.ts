@@ -24,7 +24,7 @@ test.each([
   ['light', PHONE],
   ['dark', PHONE],
 ] as const)('everybody can use the page: %s, %o', async (colorScheme, viewport) => {
-  const { page } = await openPage(browser, '#s=forgotten-vote', { colorScheme, viewport })
+  const { page } = await openPage(browser, '#s=vote-lost-on-restart', { colorScheme, viewport })
   for (let step = 0; step < 5; step += 1) await page.keyboard.press('ArrowRight')
   const troubles = [...(await troublesOf(page))]
 

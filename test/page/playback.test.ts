@@ -54,7 +54,7 @@ test('a link leads to the same run, moment and view', async () => {
 })
 
 test('a broken rule stops the film and tells how it came to this', async () => {
-  const { page } = await openPage(browser, '#s=forgotten-vote')
+  const { page } = await openPage(browser, '#s=vote-lost-on-restart')
 
   for (let step = 0; step < 5; step += 1) await page.keyboard.press('ArrowRight')
 

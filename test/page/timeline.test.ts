@@ -231,7 +231,7 @@ function curl(simulation: Simulation): unknown {
   const call = { id: 'look', via: 'operator', method: 'GET', url, headers: [], body: '' } as const
   fork.apply({ kind: 'request', ...call, redirects: 3, timeoutUs: seconds(5) })
   let body = ''
-  fork.on('client.answered', ({ event }) => (body = event.id === 'look' ? event.body : body))
+  fork.on('client.responded', ({ event }) => (body = event.id === 'look' ? event.body : body))
   fork.runUntil(() => body !== '')
   return sorted(body)
 }

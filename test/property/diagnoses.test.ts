@@ -66,7 +66,7 @@ const TROUBLES: Readonly<Record<string, (victim: number) => readonly Done[]>> = 
     write,
     start(victim, numbersTo(5), EXISTING),
   ],
-  'founded-apart': () => [{ member: { add: 'm6', via: 'm1' } }, start(6, numbersTo(6))],
+  'bootstrapped-separately': () => [{ member: { add: 'm6', via: 'm1' } }, start(6, numbersTo(6))],
   'not-added': () => [start(6, numbersTo(6), EXISTING)],
   'moved-address': (victim) => [
     { kill: `m${victim}` },

@@ -59,7 +59,7 @@ class Ear implements WorldSink {
   emit(stamped: Stamped): void {
     this.checker.emit(stamped)
     const { event } = stamped
-    if (event.kind === 'client.answered') this.keep(event)
+    if (event.kind === 'client.responded') this.keep(event)
     if (/^client.(answered|failed)/.test(event.kind) && 'id' in event) {
       this.pending.delete(String(event.id))
     }

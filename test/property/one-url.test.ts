@@ -105,7 +105,7 @@ function livesOf(events: readonly Recorded[]): readonly Life[] {
     }
     const life = open.get(machine)
     if (life === undefined) continue
-    if (event.kind === 'discovery.refused') life.reasons.push(event.reason)
+    if (event.kind === 'discovery.failed') life.reasons.push(event.reason)
     if (event.kind === 'process.exited' && event.program === 'etcd') life.exitCode = event.code
   }
   return lives

@@ -52,7 +52,7 @@ export function write(api: Api): Cost {
   const run = Simulation.start(CLUSTER.scenario)
   run.runUntil(SETTLED)
   let [written, answered] = [0, 0]
-  run.on('client.answered', () => {
+  run.on('client.responded', () => {
     answered += 1
   })
   const put = (): void => {

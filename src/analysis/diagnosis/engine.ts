@@ -96,8 +96,8 @@ export function findIncidents(
   for (const [place, recorded] of events.entries()) {
     const { t: now, event } = recorded
     const isFixing =
-      event.kind === 'fault.ended' ||
-      (event.kind === 'intervention.applied' && mayFix(event.does, builder))
+      event.kind === 'fault.healed' ||
+      (event.kind === 'action.applied' && mayFix(event.does, builder))
     if (isFixing && now > last) {
       last = now
       const facts = toRunFacts(builder, { ...context, now, violated: [] }, events)
@@ -129,7 +129,7 @@ export function findIncidents(
 /** Whether the fault itself that a cause names is still there, whoever suffers from it. */
 const isInForce = ({ name, seq }: Cause, { cut, barred, faults }: RunFacts): boolean =>
   (name === 'slow-disk' && faults.some((fault) => fault.seq === seq)) ||
-  (name === 'cut-off' && [...cut.values()].some((fact) => fact.seq === seq)) ||
+  (name === 'partitioned' && [...cut.values()].some((fact) => fact.seq === seq)) ||
   (name === 'firewall' &&
     [...barred.values()].some((places) => [...places.values()].some((fact) => fact.seq === seq)))
 
@@ -141,7 +141,7 @@ const mayFix = (does: Intervention, { failedCommands }: FactsBuilder): boolean =
 function isNoticed({ cause, follows }: Explained, { failures }: RunFacts): boolean {
   // That a member is not there, or not yet, is no trouble once it is; so it is with who is let in later.
   if (
-    isOneOf(cause.name, 'not-running', 'addition-refused', 'removal-refused') ||
+    isOneOf(cause.name, 'not-running', 'member-add-rejected', 'member-remove-rejected') ||
     follows.every(({ kind }) => kind === 'unanswered') ||
     (cause.name === 'unexplained' && follows.every(({ kind }) => kind === 'waits'))
   )
@@ -199,7 +199,7 @@ function note(
     // What is told of more machines by now is no trouble of its own.
     if (reported.some(({ cause }) => isWider(cause, incident.cause))) continue
     // What was done about it meanwhile is no part of it.
-    const until = isOneOf(incident.cause.name, 'cut-off', 'firewall', 'slow-disk') ? touchedAt : now
+    const until = isOneOf(incident.cause.name, 'partitioned', 'firewall', 'slow-disk') ? touchedAt : now
     found.set(`${key} ${incident.first.cause.seq}`, { ...incident, ...incident.first, until })
   }
   for (const one of reported) {

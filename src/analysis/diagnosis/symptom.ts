@@ -183,7 +183,7 @@ function ofCluster(facts: RunFacts, lineage: string): readonly Symptom[] {
 /** The last thing that somebody asked of a member that is not there came to nothing. */
 function unanswered(facts: RunFacts, missing: Missing): readonly Of<'unanswered'>[] {
   const { machine, why } = missing
-  if (machine === undefined || !isOneOf(why, 'off', 'stopped', 'paused', 'cut-off', 'removed'))
+  if (machine === undefined || !isOneOf(why, 'off', 'stopped', 'paused', 'partitioned', 'removed'))
     return []
   // Who ended by itself is complained about as such.
   if (lastOn(facts, machine)?.end?.isMeant === false) return []

@@ -72,14 +72,14 @@ interface State {
  * Leader Completeness and State Machine Safety.
  */
 export const committedEntriesStay: Invariant<State> = {
-  name: 'committed-entries-stay',
+  name: 'committed-entries-durable',
   claim: 'What one member counts as committed is never replaced or dropped.',
   kinds: [
     'raft.applied',
     'raft.truncated',
     ...FOUNDING_KINDS,
-    'cluster.founded',
-    'cluster.lineage-learnt',
+    'cluster.created',
+    'cluster.id-learned',
     ...RESIDENT_KINDS,
   ],
   create: () => ({
@@ -129,8 +129,8 @@ function fold(state: State, recorded: Recorded, routine: boolean): Violation | u
       return undefined
     case 'raft.truncated':
       return judgeCut(state, keyOf(state, recorded, event.name), event.from, recorded)
-    case 'cluster.founded':
-    case 'cluster.lineage-learnt':
+    case 'cluster.created':
+    case 'cluster.id-learned':
       return judgePending(state, keyOf(state, recorded, event.name), event.lineage, recorded)
     default:
       forgetGone(state, recorded)
@@ -202,7 +202,7 @@ function judge(
   const leaders = [before, term].flatMap((one) => leadersOf(state.leaderships, learnt, one))
   const shownBy = recorded.event.kind === 'raft.applied' ? 0 : recorded.seq
   return {
-    invariant: 'committed-entries-stay',
+    invariant: 'committed-entries-durable',
     claim: `${machineOfKey(key)} commits another entry (term ${term}) at index ${index} than was committed there before (term ${before}).`,
     data: { machines: [machineOfKey(key)], term, index },
     at: recorded.t,
@@ -231,7 +231,7 @@ function judgeCut(
   member.chain = Number.NaN
   if (!isNews(state, `cut ${key}`)) return undefined
   return {
-    invariant: 'committed-entries-stay',
+    invariant: 'committed-entries-durable',
     claim: `${machineOfKey(key)} drops its log from index ${from} on, but counts it as committed up to ${last}.`,
     data: { machines: [machineOfKey(key)], index: from },
     at: recorded.t,

@@ -24,7 +24,7 @@ interface State {
  * Source: etcd v3.4.23, etcdserver/api/v2discovery/discovery.go, joinCluster.
  */
 export const exactlySizeMembers: Invariant<State> = {
-  name: 'exactly-size-members',
+  name: 'discovery-size-respected',
   claim: 'A cluster founded by sized discovery has exactly the members that its token names.',
   kinds: ['cluster.bootstrapped'],
   create: () => ({ foundings: new Map(), told: new Set() }),
@@ -59,7 +59,7 @@ function fold(state: State, recorded: Recorded): Violation | undefined {
   if (trouble === undefined || state.told.has(`${token} ${machine}`)) return undefined
   state.told.add(`${token} ${machine}`)
   return {
-    invariant: 'exactly-size-members',
+    invariant: 'discovery-size-respected',
     claim: `${trouble} (token ${token}).`,
     data: { machines: [...new Set([other ?? first.machine, machine])] },
     at: t,

@@ -38,9 +38,9 @@ interface State {
  * Election Safety.
  */
 export const oneLeaderPerTerm: Invariant<State> = {
-  name: 'one-leader-per-term',
+  name: 'election-safety',
   claim: 'No two members of a cluster lead in the same term.',
-  kinds: [...FOUNDING_KINDS, 'cluster.founded', 'cluster.lineage-learnt'],
+  kinds: [...FOUNDING_KINDS, 'cluster.created', 'cluster.id-learned'],
   create: () => ({ leaders: new Map(), pending: new Map(), foundings: createFoundings() }),
   clone: (state) => ({
     leaders: new Map([...state.leaders].map(([lineage, terms]) => [lineage, new Map(terms)])),
@@ -65,8 +65,8 @@ function fold(state: State, recorded: Recorded): Violation | undefined {
       state.pending.set(member, [...won.slice(1 - MAX_PENDING), leadership])
       return undefined
     }
-    case 'cluster.founded':
-    case 'cluster.lineage-learnt':
+    case 'cluster.created':
+    case 'cluster.id-learned':
       return judgePending(
         state,
         memberKey(recorded.machine ?? event.name, event.name),
@@ -109,7 +109,7 @@ function judge(
   }
   if (other.member === member) return undefined
   return {
-    invariant: 'one-leader-per-term',
+    invariant: 'election-safety',
     claim: `${sayTwo(other.member, member)} both became leader in term ${term} of cluster ${lineage}.`,
     summary: `${sayTwo(other.member, member)} both became leader in term ${term}.`,
     data: { machines: [other.member, member].map(machineOfKey), term },

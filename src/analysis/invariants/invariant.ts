@@ -24,7 +24,7 @@ export interface ViolationData {
 
 /** One breach of an invariant. */
 export interface Violation {
-  /** Name of the invariant: "one-leader-per-term". */
+  /** Name of the invariant: "election-safety". */
   readonly invariant: string
   /** What is wrong, a whole sentence with names, terms and indexes. */
   readonly claim: string
@@ -66,7 +66,7 @@ export interface Violation {
  * ```
  */
 export interface Invariant<S, H extends Stamped = Heard> {
-  /** As reports and expectations name it: "one-leader-per-term". */
+  /** As reports and expectations name it: "election-safety". */
   readonly name: string
   /** What must stay true, a whole sentence. */
   readonly claim: string

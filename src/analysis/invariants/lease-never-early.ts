@@ -19,7 +19,7 @@ const SECOND_US = 1_000_000
 export const leaseNeverEarly = ofMembers({
   name: 'lease-never-early',
   claim: 'No lease ends before its time, counted from its last renewal.',
-  kinds: ['lease.renewed', 'lease.overdue', 'keys.changed'],
+  kinds: ['lease.renewed', 'lease.expired', 'kv.changed'],
   create: () => ({ lifetimes: new Map<string, Lifetime>() }),
   clone: ({ lifetimes }) => ({ lifetimes: new Map(lifetimes) }),
   judge({ lifetimes }, { event, seq }) {
@@ -27,8 +27,8 @@ export const leaseNeverEarly = ofMembers({
       const { lease, ttlSeconds, clockUs: sinceUs } = event
       if (lease !== null) lifetimes.set(lease, { ttlSeconds, sinceUs })
       else for (const [id, one] of lifetimes) lifetimes.set(id, { ...one, sinceUs })
-    } else if (event.kind === 'keys.changed' && event.ends !== null) lifetimes.delete(event.ends)
-    if (event.kind !== 'lease.overdue') return undefined
+    } else if (event.kind === 'kv.changed' && event.ends !== null) lifetimes.delete(event.ends)
+    if (event.kind !== 'lease.expired') return undefined
     const lifetime = lifetimes.get(event.lease)
     if (lifetime === undefined) return undefined
     const { ttlSeconds, sinceUs } = lifetime

@@ -6,13 +6,13 @@ import { ofMembers } from './per-member.ts'
  * Source: etcd v3.4.23, lease/lessor.go, Revoke.
  */
 export const leaseKeysTogether = ofMembers({
-  name: 'lease-keys-together',
+  name: 'lease-revoke-atomic',
   claim: 'All keys of a lease go with it, in one revision.',
-  kinds: ['keys.changed'],
+  kinds: ['kv.changed'],
   create: () => ({ last: 0, leases: new Map<string, string>() }),
   clone: ({ last, leases }) => ({ last, leases: new Map(leases) }),
   judge(member, { event, seq }) {
-    if (event.kind !== 'keys.changed') return undefined
+    if (event.kind !== 'kv.changed') return undefined
     const { leases, last } = member
     // What a snapshot has skipped may have deleted keys.
     if (event.revision > last + 1) leases.clear()

@@ -49,15 +49,15 @@ interface State {
  * Log Matching.
  */
 export const logsMatch: Invariant<State> = {
-  name: 'logs-match',
+  name: 'log-matching',
   claim: 'Logs that agree on index and term of an entry are the same up to that entry.',
   kinds: [
     'raft.appended',
     'raft.truncated',
     'raft.restored',
     ...FOUNDING_KINDS,
-    'cluster.founded',
-    'cluster.lineage-learnt',
+    'cluster.created',
+    'cluster.id-learned',
     'machine.wiped',
   ],
   create: () => ({
@@ -109,8 +109,8 @@ function foldRecorded(state: State, recorded: Recorded, routine: boolean): Viola
       followFoundings(state.foundings, recorded)
       noteLeader(state.leaderships, event, recorded.seq)
       return undefined
-    case 'cluster.founded':
-    case 'cluster.lineage-learnt': {
+    case 'cluster.created':
+    case 'cluster.id-learned': {
       const member = memberKey(recorded.machine ?? event.name, event.name)
       const log = logOf(state, member)
       log.lineage = clusterOfLog(state.foundings, member, event.lineage)
@@ -152,7 +152,7 @@ function compareAll(
     const leaders = leadersOf(state.leaderships, log.lineage, term)
     const shownBy = recorded.event.kind === 'raft.appended' ? 0 : recorded.seq
     return {
-      invariant: 'logs-match',
+      invariant: 'log-matching',
       claim: `The logs of ${sayTwo(other.member, member)} both have index ${index} of term ${term}, but ${difference}.`,
       data: { machines: [other.member, member].map(machineOfKey), term, index },
       at: recorded.t,

@@ -13,7 +13,7 @@ export const TRAIL_KINDS: readonly TraceEvent['kind'][] = [
   'discovery.state-created',
   'discovery.state-found',
   'discovery.peers-listed',
-  'discovery.refused',
+  'discovery.failed',
   'cluster.join-failed',
   'cluster.join-accepted',
 ]

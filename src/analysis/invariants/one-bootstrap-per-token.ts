@@ -23,9 +23,9 @@ interface State {
  * Source: etcd 0.4.9, discovery/discovery.go: `_state` is created with `prevExist=false`.
  */
 export const oneFounderPerToken: Invariant<State> = {
-  name: 'one-founder-per-token',
+  name: 'one-bootstrap-per-token',
   claim: 'At most one machine founds a cluster under a token.',
-  kinds: [...TRAIL_KINDS, 'cluster.founded'],
+  kinds: [...TRAIL_KINDS, 'cluster.created'],
   create: () => ({ founders: new Map(), trails: new Map(), told: new Set() }),
   clone: (state) => ({
     founders: new Map(state.founders),
@@ -38,10 +38,10 @@ export const oneFounderPerToken: Invariant<State> = {
 function fold(state: State, recorded: Recorded): Violation | undefined {
   const { event, machine } = recorded
   follow(state.trails, recorded)
-  const isFounding = event.kind === 'cluster.founded' || event.kind === 'discovery.state-created'
+  const isFounding = event.kind === 'cluster.created' || event.kind === 'discovery.state-created'
   if (machine === null || !isFounding || event.token === null) return undefined
   const { token } = event
-  const name = event.kind === 'cluster.founded' ? event.name : null
+  const name = event.kind === 'cluster.created' ? event.name : null
   const first = state.founders.get(token)
   if (first === undefined) {
     state.founders.set(token, { machine, name, seq: recorded.seq })
@@ -52,7 +52,7 @@ function fold(state: State, recorded: Recorded): Violation | undefined {
   if (isFirst || state.told.has(`${token} ${machine}`)) return undefined
   state.told.add(`${token} ${machine}`)
   return {
-    invariant: 'one-founder-per-token',
+    invariant: 'one-bootstrap-per-token',
     claim: `${machine} starts a cluster under token ${token}, which ${first.machine} started before.`,
     data: { machines: [machine, first.machine] },
     at: recorded.t,

@@ -47,11 +47,11 @@ export const oneClusterPerToken: Invariant<State> = {
   claim: 'No two live clusters were founded under one token.',
   kinds: [
     ...TRAIL_KINDS,
-    'cluster.founded',
-    'cluster.lineage-learnt',
+    'cluster.created',
+    'cluster.id-learned',
     ...RESIDENT_KINDS,
-    'intervention.applied',
-    'fault.ended',
+    'action.applied',
+    'fault.healed',
   ],
   create: () => ({
     lineages: new Map(),
@@ -79,15 +79,15 @@ function fold(state: State, recorded: Recorded): Violation | undefined {
   const { event, machine } = recorded
   follow(state.trails, recorded)
   switch (event.kind) {
-    case 'cluster.founded':
+    case 'cluster.created':
       if (machine === null) return undefined
       if (event.token !== null) found(state, event.lineage, event.token, machine, recorded.seq)
       return enliven(state, event.lineage, showName(state.residents, machine, event.name), recorded)
-    case 'cluster.lineage-learnt':
+    case 'cluster.id-learned':
       if (machine === null) return undefined
       return enliven(state, event.lineage, showName(state.residents, machine, event.name), recorded)
-    case 'intervention.applied':
-    case 'fault.ended':
+    case 'action.applied':
+    case 'fault.healed':
       noteCircumstance(state, event.does.kind, recorded.seq)
       return undefined
     default: {

@@ -19,7 +19,7 @@ import { watchersHearAll } from './watch-reliable.ts'
 
 /**
  * Every invariant that each run is checked for, in the order in which reports name them. Expectations of a
- * scenario name them, too: `always: one-leader-per-term`.
+ * scenario name them, too: `always: election-safety`.
  */
 export const INVARIANTS: readonly Invariant<unknown, Stamped>[] = [
   oneLeaderPerTerm,

@@ -9,11 +9,11 @@ import { ofMembers } from './per-member.ts'
 export const revisionsIncrease = ofMembers({
   name: 'revisions-increase',
   claim: 'Every change of keys of version 3 has a higher revision than the one before.',
-  kinds: ['keys.changed'],
+  kinds: ['kv.changed'],
   create: () => ({ last: 0, seq: 0 }),
   clone: (member) => ({ ...member }),
   judge(member, { event, seq }) {
-    if (event.kind !== 'keys.changed' || event.changes.length === 0) return undefined
+    if (event.kind !== 'kv.changed' || event.changes.length === 0) return undefined
     const { last, seq: before } = member
     Object.assign(member, { last: event.revision, seq })
     if (event.revision > last) return undefined

@@ -7,7 +7,7 @@ import { agreementOn } from './agreement.ts'
  * State Machine Safety.
  */
 export const appliedStateAgrees = agreementOn({
-  name: 'applied-state-agrees',
+  name: 'state-machine-safety',
   claim: 'Members that have applied the same index have the same key space.',
   kind: 'raft.applied',
   read: (event) => {

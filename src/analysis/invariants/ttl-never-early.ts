@@ -10,7 +10,7 @@ import { type Heard, type Invariant, type Violation, violationAt } from './invar
 export const ttlNeverEarly: Invariant<null> = {
   name: 'ttl-never-early',
   claim: 'No key expires before its time by the clock of the leader that decides.',
-  kinds: ['store.lifetime-ended'],
+  kinds: ['store.ttl-elapsed'],
   create: () => null,
   clone: () => null,
   fold,
@@ -18,7 +18,7 @@ export const ttlNeverEarly: Invariant<null> = {
 
 function fold(_: null, heard: Heard): Violation | undefined {
   const { event, machine, seq } = heard
-  if (event.kind !== 'store.lifetime-ended') return undefined
+  if (event.kind !== 'store.ttl-elapsed') return undefined
   const { key, dueUs, clockUs } = event
   if (dueUs !== null && dueUs <= clockUs) return undefined
   const how =

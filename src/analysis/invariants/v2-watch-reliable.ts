@@ -42,7 +42,7 @@ interface State {
   readonly residents: Residents
 }
 
-const NAME = 'watch-events-complete'
+const NAME = 'v2-watch-reliable'
 
 /**
  * Whoever waits for changes of a key or of all below it is sent each of them from the index on that
@@ -58,11 +58,11 @@ export const watchEventsComplete: Invariant<State> = {
   kinds: [
     'store.changed',
     'store.expired',
-    'store.renewed',
-    'watch.began',
-    'watch.refused',
-    'watch.told',
-    'watch.ended',
+    'store.ttl-refreshed',
+    'v2watch.started',
+    'v2watch.rejected',
+    'v2watch.notified',
+    'v2watch.ended',
     ...RESIDENT_KINDS,
   ],
   create: () => ({ members: new Map(), residents: createResidents() }),
@@ -114,7 +114,7 @@ interface Breach {
 
 function judge(changes: Changes, { event, seq }: Heard): Breach | undefined {
   switch (event.kind) {
-    case 'store.renewed':
+    case 'store.ttl-refreshed':
       changes.renewal = event.index
       return undefined
     case 'store.changed':
@@ -124,9 +124,9 @@ function judge(changes: Changes, { event, seq }: Heard): Breach | undefined {
       const isRemoval = ['delete', 'expire', 'compareAndDelete'].includes(action)
       return takeChange(changes, { key, index, isRemoval, seq })
     }
-    case 'watch.began':
+    case 'v2watch.started':
       return beginWatch(changes, event, seq)
-    case 'watch.refused': {
+    case 'v2watch.rejected': {
       const { from, index } = event
       if (from <= index - HISTORY_CAPACITY) return undefined
       return {
@@ -135,9 +135,9 @@ function judge(changes: Changes, { event, seq }: Heard): Breach | undefined {
         causes: [seq],
       }
     }
-    case 'watch.told':
+    case 'v2watch.notified':
       return takeTold(changes, event.told, seq)
-    case 'watch.ended':
+    case 'v2watch.ended':
       changes.watches.delete(event.watch)
       return undefined
     default:

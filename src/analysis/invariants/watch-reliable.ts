@@ -34,9 +34,9 @@ const MOST_RECENT = 1000
  * Source: etcd v3.4.23, mvcc/watchable_store.go.
  */
 export const watchersHearAll = ofMembers<Member>({
-  name: 'watchers-hear-all',
+  name: 'watch-reliable',
   claim: 'Who watches keys of version 3 is sent each change of them once and in order.',
-  kinds: ['keys.changed', 'watcher.began', 'watcher.told', 'watcher.current', 'watcher.ended'],
+  kinds: ['kv.changed', 'watcher.started', 'watcher.notified', 'watcher.synced', 'watcher.ended'],
   create: () => ({ recent: [], from: 0, last: 0, watchers: new Map() }),
   clone: (member) => ({
     ...member,
@@ -45,15 +45,15 @@ export const watchersHearAll = ofMembers<Member>({
   }),
   judge(member, { event, seq }) {
     switch (event.kind) {
-      case 'keys.changed':
+      case 'kv.changed':
         takeChanges(member, event)
         return undefined
-      case 'watcher.began':
+      case 'watcher.started':
         member.watchers.set(event.watcher, beginWatcher(member, event))
         return undefined
-      case 'watcher.told':
+      case 'watcher.notified':
         return takeTold(member, event.watcher, event.changes, seq)
-      case 'watcher.current':
+      case 'watcher.synced':
         return settle(member, event.watcher, event.revision, seq)
       case 'watcher.ended':
         member.watchers.delete(event.watcher)
@@ -157,7 +157,7 @@ function settle(
     const [missed] = watcher.owed
     if (missed === undefined || missed.modRevision > revision) continue
     watchers.delete(number)
-    const text = `who watches ${watcher.began.key} was not told of revision ${missed.modRevision}`
+    const text = `who watches ${watcher.started.key} was not told of revision ${missed.modRevision}`
     return {
       text,
       data: { keys: [watcher.began.key], revision: missed.modRevision },

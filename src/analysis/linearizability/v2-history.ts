@@ -58,13 +58,13 @@ export function clientHistory(chronicle: Iterable<Recorded>): ClientHistory {
     // The discovery service has a key space of its own.
     if (machine !== null && SERVICE.test(machine)) continue
     switch (event.kind) {
-      case 'client.called': {
+      case 'client.requested': {
         const { id, method, url, body } = event
         const outcome = { kind: 'unknown' } as const
         called.set(id, { id, method, url, body, calledAt: t, endedAt: Infinity, outcome })
         break
       }
-      case 'client.answered':
+      case 'client.responded':
         conclude(called, event.id, t, outcomeOf(event))
         break
       case 'client.failed':

@@ -52,8 +52,8 @@ export function keysHistory(chronicle: Iterable<Recorded>): KeysHistory {
   const twice = new ToldTwice()
   let hasUnseen = false
   for (const { t, machine, event } of chronicle) {
-    if (event.kind === 'client.called' || event.kind === 'http.requested') {
-      const path = event.kind === 'client.called' ? pathOf(event.url) : event.path
+    if (event.kind === 'client.requested' || event.kind === 'http.requested') {
+      const path = event.kind === 'client.requested' ? pathOf(event.url) : event.path
       if (twice.has(`${machine} ${path} ${event.body.slice(0, MARK_LENGTH)}`, event.kind)) continue
       const method = methodOf(path)
       hasUnseen ||= /Election\/(Proclaim|Resign)/.test(method ?? '')
@@ -63,7 +63,7 @@ export function keysHistory(chronicle: Iterable<Recorded>): KeysHistory {
       const isQueued = method !== undefined && KINDS[method] === undefined
       const open = { endedAt: Infinity, answer: null, isQueued }
       operations.set(keyOf(event), { asked, label, calledAt: t, ...open })
-    } else if (event.kind === 'client.answered' || event.kind === 'http.answered') {
+    } else if (event.kind === 'client.responded' || event.kind === 'http.responded') {
       const operation = operations.get(keyOf(event))
       // A lock is answered when its turn has come, which says nothing about its key.
       if (operation === undefined || operation.isQueued === true) continue
@@ -83,9 +83,9 @@ class ToldTwice {
   private readonly counts = new Map<string, number>()
 
   /** Whether this one is known from its client. */
-  has(mark: string, kind: 'client.called' | 'http.requested'): boolean {
+  has(mark: string, kind: 'client.requested' | 'http.requested'): boolean {
     const count = this.counts.get(mark) ?? 0
-    this.counts.set(mark, kind === 'client.called' ? count + 1 : Math.max(0, count - 1))
+    this.counts.set(mark, kind === 'client.requested' ? count + 1 : Math.max(0, count - 1))
     return kind === 'http.requested' && count > 0
   }
 }

@@ -104,7 +104,7 @@ const EXISTING: readonly Statement[] = [
   },
   {
     step: 5,
-    isShownBy: (event) => event.kind === 'discovery.refused' && event.reason === 'no-peer-listed',
+    isShownBy: (event) => event.kind === 'discovery.failed' && event.reason === 'no-peer-listed',
     statement: 'A URL without addresses belongs to a dead cluster and is of no use any more.',
     isConfirmed: true,
     real: 'True, but the refused machine has registered itself first: the next one finds that address, and fails by trying it.',
@@ -121,21 +121,21 @@ const STALE: readonly Statement[] = [
   },
   {
     step: 2,
-    isShownBy: (event) => event.kind === 'discovery.refused' && event.reason === 'no-peer-answers',
+    isShownBy: (event) => event.kind === 'discovery.failed' && event.reason === 'no-peer-answers',
     statement: 'It tries every old address in vain and gives up.',
     isConfirmed: true,
     real: 'True: three rounds with 2 to 4 s between them, then exit code 1. The unit starts it again ten seconds later, and each try renews its own entry.',
   },
   {
     step: 3,
-    isShownBy: ({ kind }) => kind === 'cluster.join-failed' || kind === 'cluster.founded',
+    isShownBy: ({ kind }) => kind === 'cluster.join-failed' || kind === 'cluster.created',
     statement: 'A full outage looks like a partition, so it must not found a new cluster.',
     isConfirmed: true,
     real: 'True. etcd says nothing of stale tokens: it cannot know.',
   },
   {
     step: 4,
-    isShownBy: ({ kind }) => kind === 'dial.barred',
+    isShownBy: ({ kind }) => kind === 'dial.blocked',
     statement: 'curl to each listed address, from each machine, rules out a firewall.',
     isConfirmed: true,
     real: 'True. In the log a rule that drops looks like a dead machine, and one that refuses like a machine without etcd.',
@@ -158,7 +158,7 @@ const INVALID: readonly Statement[] = [
   },
   {
     step: 3,
-    isShownBy: ({ kind }) => kind === 'config.flawed',
+    isShownBy: ({ kind }) => kind === 'config.warning',
     statement: 'A YAML validator finds the mistakes of a new cloud-config.',
     real: 'Not these: a wrong key or type is good YAML. All the rest is applied, and no log tells of it.',
   },
@@ -174,7 +174,7 @@ const OVERVIEW: readonly Statement[] = [
   },
   {
     step: 2,
-    isShownBy: ({ kind }) => kind === 'config.flawed',
+    isShownBy: ({ kind }) => kind === 'config.warning',
     statement: 'Not every provider can fill in $private_ipv4.',
     real: 'Where it cannot, the variable becomes empty and nothing warns of it: etcd refuses ":4001" at each start.',
   },
@@ -183,7 +183,7 @@ const OVERVIEW: readonly Statement[] = [
 const COMMUNICATING: readonly Statement[] = [
   {
     step: 1,
-    isShownBy: ({ kind }) => kind === 'discovery.refused',
+    isShownBy: ({ kind }) => kind === 'discovery.failed',
     statement: 'Without a way to the public service discovery does not work.',
     isConfirmed: true,
     real: 'True for a new machine: two tries, 0.4 s when refused and 2.4 s in silence, then exit code 1. The unit tries again ten seconds later.',
@@ -206,7 +206,7 @@ const PEER_ADDRESSES: readonly Statement[] = [
   },
   {
     step: 2,
-    isShownBy: ({ kind }) => kind === 'dial.barred',
+    isShownBy: ({ kind }) => kind === 'dial.blocked',
     statement: 'A private address does not work between two regions.',
     isConfirmed: true,
     real: 'True, and worse: that of the first machine keeps all others out, that of the second freezes the cluster, that of the third is a member that never gets an entry.',
@@ -223,7 +223,7 @@ const OWN_SERVICE: readonly Statement[] = [
   },
   {
     step: 2,
-    isShownBy: (event) => event.kind === 'http.answered' && event.status === 307,
+    isShownBy: (event) => event.kind === 'http.responded' && event.status === 307,
     statement: 'A cluster of etcd is all that such a service needs.',
     isConfirmed: true,
     real: 'True: the URL is http://host:4001/v2/keys/ and any path. Followers redirect writes to the leader, and the client goes there.',

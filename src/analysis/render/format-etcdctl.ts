@@ -44,7 +44,7 @@ const VERBS: Readonly<Record<string, string>> = {
 }
 
 /** What a command line means. */
-export function commandOf({ args, input }: Pick<Of<'etcdctl.began'>, 'args' | 'input'>): Command {
+export function commandOf({ args, input }: Pick<Of<'etcdctl.started'>, 'args' | 'input'>): Command {
   const [name = '', ...words] = args
   const [about = '', value = ''] = words.filter((word) => !word.startsWith('-'))
   if (name === 'txn') return transactionOf(input)
@@ -85,7 +85,7 @@ export function sayPrinted({ name, about }: Command, text: string): string {
 /** What a command came to: the value that was written or read, or what went wrong. */
 export function sayEnded(
   command: Command,
-  { code, output }: Pick<Of<'etcdctl.ended'>, 'code' | 'output'>,
+  { code, output }: Pick<Of<'etcdctl.exited'>, 'code' | 'output'>,
 ) {
   const { name, deed, value, about } = command
   const lines = output.trimEnd().split('\n')

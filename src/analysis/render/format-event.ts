@@ -86,7 +86,7 @@ function sayEvent(event: TraceEvent): string {
       return `${event.source}[${event.pid}]: ${event.text}`
     case 'http.requested':
       return `asks ${event.to}:${event.port}: ${event.method} ${event.path}`
-    case 'http.answered':
+    case 'http.responded':
       return `gets ${event.status} from ${event.from}`
     case 'http.failed':
       return `gets nothing from ${event.to}:${event.port}: ${sayFailure(event.failure)}`
@@ -94,31 +94,31 @@ function sayEvent(event: TraceEvent): string {
       return `packets from ${event.from} to ${event.to} are lost (${event.reason})`
     case 'link.delivering':
       return `packets from ${event.from} reach ${event.to} again after ${event.dropped} lost ones`
-    case 'dial.barred':
+    case 'dial.blocked':
       return `dials ${event.address} of ${event.to} in vain (${event.why})`
-    case 'client.called':
+    case 'client.requested':
       return `client calls ${event.method} ${event.url}`
     case 'client.head':
       return `client hears ${event.status}`
     case 'client.chunk':
       return `client gets ${event.body.length} bytes`
-    case 'client.answered':
+    case 'client.responded':
       return `client gets ${event.status}`
     case 'client.failed':
       return `client gets nothing: ${sayFailure(event.failure)}`
-    case 'etcdctl.began':
+    case 'etcdctl.started':
       return `client runs etcdctl ${event.args.join(' ')}`
-    case 'etcdctl.printed':
+    case 'etcdctl.output':
       return `client reads ${oneLine(event.text)}`
-    case 'etcdctl.ended':
+    case 'etcdctl.exited':
       return `etcdctl ends with ${event.code}: ${oneLine(event.output)}`
     case 'etcd.configured':
       return `etcd ${event.name} has read its settings (${event.begins})`
-    case 'intervention.applied':
+    case 'action.applied':
       return sayIntervention(event.does)
-    case 'fault.ended':
+    case 'fault.healed':
       return sayFaultEnd(event.does)
-    case 'check.violated':
+    case 'invariant.violated':
       return `${event.invariant} is violated: ${event.claim}`
     case 'store.expired':
       return `key ${event.key} expires at index ${event.index}`
@@ -153,7 +153,7 @@ function sayMore(event: More): string {
       return `user-data applied (${event.format}), starts ${event.units.join(', ') || 'nothing'}`
     case 'config.rejected':
       return `user-data rejected at line ${event.line}: ${event.message}`
-    case 'config.flawed':
+    case 'config.warning':
       return `user-data is not what was meant at line ${event.line}: ${describeWarning(event).message}`
     case 'datasource.awaited':
       return `${event.unit} waits for ${event.sources.join(' or ')}`
@@ -187,7 +187,7 @@ function sayProtocol(event: Protocol): string {
       return 'finds the mark: a cluster was started before'
     case 'discovery.peers-listed':
       return `reads back ${event.peers.length} peers${event.peers.map((peer) => ` ${peer}`).join('')}`
-    case 'discovery.refused':
+    case 'discovery.failed':
       return `is not let in: ${sayRefusal(event.reason)}`
     case 'discovery.heartbeat-sent':
       return 'renews its address under the token'
@@ -202,7 +202,7 @@ function sayCluster(event: Cluster): string {
   switch (event.kind) {
     case 'server.listening':
       return `serves clients at ${event.clientUrl} and peers at ${event.peerUrl}`
-    case 'cluster.founded':
+    case 'cluster.created':
       return `starts the cluster ${event.lineage}`
     case 'cluster.bootstrapped':
       return `starts the cluster ${event.lineage} with ${event.members.length} members`
@@ -212,7 +212,7 @@ function sayCluster(event: Cluster): string {
       return `is let in by ${event.via}`
     case 'cluster.join-failed':
       return `cannot join through ${event.via}: ${event.why}`
-    case 'cluster.lineage-learnt':
+    case 'cluster.id-learned':
       return `learns that its cluster is ${event.lineage}`
     case 'member.added':
       return `counts ${event.member} as a member at ${event.peerUrl}`
@@ -220,11 +220,11 @@ function sayCluster(event: Cluster): string {
       return `has the peer address ${event.peerUrl} for ${event.member}`
     case 'member.removed':
       return `counts ${event.member} as a member no longer`
-    case 'standby.began':
+    case 'standby.started':
       return event.leader === '' ? 'stands by' : `stands by and leads to ${event.leader}`
     case 'standby.promoted':
       return `stands by no longer: it has joined through ${event.via}`
-    case 'proxy.began':
+    case 'proxy.started':
       return 'is a proxy: passes requests on to members'
     default:
       return sayRaft(event)

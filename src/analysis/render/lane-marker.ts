@@ -25,7 +25,7 @@ export function markOf(event: TraceEvent): Mark | undefined {
   switch (event.kind) {
     case 'config.rejected':
       return fault(event.line === 0 ? 'config rejected' : `config line ${event.line}`)
-    case 'config.flawed':
+    case 'config.warning':
       return { ...plain('?', `config line ${event.line}`), repeats: 'flawed' }
     case 'datasource.awaited':
       return notYet('no user-data yet')
@@ -36,15 +36,15 @@ export function markOf(event: TraceEvent): Mark | undefined {
       return { ...plain('●', 'up'), lane: 'begins', attempt: 'begins' }
     case 'process.exited':
       return isEtcd(event.program) ? { ...fault(sayEnd(event)), attempt: 'ends' } : undefined
-    case 'discovery.refused':
+    case 'discovery.failed':
       return fault(sayRefusal(event.reason))
-    case 'cluster.founded':
+    case 'cluster.created':
       return plain('●', 'starts the cluster')
     case 'cluster.bootstrapped':
       return plain('●', ...sayBeginning(event.members.length))
-    case 'standby.began':
+    case 'standby.started':
       return { ...plain('○', 'STANDBY'), role: 'standby' }
-    case 'proxy.began':
+    case 'proxy.started':
       return { ...plain('▷', 'PROXY'), role: 'proxy' }
     case 'raft.became-leader':
       return { sign: '◆', label: sayRole('LEADER', event.term), style: 'leader', role: 'leader' }

@@ -5,7 +5,7 @@ import type { Recorded, TraceEvent } from '../../world/trace/event.ts'
 const PATIENCE_US = seconds(1)
 
 const OUTCOMES: ReadonlySet<TraceEvent['kind']> = new Set([
-  ...(['client.answered', 'client.failed', 'etcdctl.printed', 'etcdctl.ended'] as const),
+  ...(['client.responded', 'client.failed', 'etcdctl.output', 'etcdctl.exited'] as const),
 ])
 
 /** Calls whose outcome comes late or never. */
@@ -13,7 +13,7 @@ export function slowCalls(events: readonly Recorded[]): ReadonlySet<string> {
   const begun = new Map<string, SimTime>()
   const slow = new Set<string>()
   for (const { t, event } of events) {
-    if (event.kind === 'client.called' || event.kind === 'etcdctl.began') {
+    if (event.kind === 'client.requested' || event.kind === 'etcdctl.started') {
       if (!begun.has(event.id)) begun.set(event.id, t)
       slow.add(event.id)
     } else if (OUTCOMES.has(event.kind) && 'id' in event) {

@@ -32,19 +32,19 @@ const MOST = 8
 
 /** What may be told of, and how much it usually matters. */
 const WEIGHTS: Readonly<Partial<Record<Recorded['event']['kind'], number>>> = {
-  'intervention.applied': 30,
+  'action.applied': 30,
   'machine.crashed': 30,
   'process.exited': 25,
   'raft.truncated': 30,
   'raft.became-leader': 25,
   'raft.voted': 15,
-  'cluster.founded': 25,
+  'cluster.created': 25,
   'cluster.bootstrapped': 1,
   'raft.applied': 0,
   'raft.appended': 0,
   'store.expired': 10,
-  'client.called': 0,
-  'client.answered': 0,
+  'client.requested': 0,
+  'client.responded': 0,
 }
 
 /**
@@ -90,7 +90,7 @@ function weightOf({ machine, event }: Recorded, data: ViolationData): number {
   const usual = WEIGHTS[event.kind]
   if (usual === undefined) return 0
   if (event.kind === 'process.exited' && event.program !== 'etcd') return 0
-  if (event.kind === 'intervention.applied') {
+  if (event.kind === 'action.applied') {
     const { kind } = event.does
     if (UNTOLD.has(kind)) return 0
     const action = JSON.stringify(event.does)
@@ -98,11 +98,11 @@ function weightOf({ machine, event }: Recorded, data: ViolationData): number {
     return usual + (isAbout ? 15 : 0)
   }
   // Requests are shown only if the violation names them or a key that they write.
-  if (event.kind === 'client.called') {
+  if (event.kind === 'client.requested') {
     const isOfKey = event.method !== 'GET' && keys.some((key) => event.url.includes(key))
     return requests.includes(event.id) ? 900 : isOfKey ? 30 : 0
   }
-  if (event.kind === 'client.answered') return requests.includes(event.id) ? 900 : 0
+  if (event.kind === 'client.responded') return requests.includes(event.id) ? 900 : 0
   const isOfTerm = 'term' in event && event.term === term
   const isOfIndex = 'index' in event && event.index === index
   if (usual === 0 && !isOfIndex) return 0
@@ -114,11 +114,11 @@ function weightOf({ machine, event }: Recorded, data: ViolationData): number {
 
 function sentenceOf(recorded: Recorded): string {
   const { event, machine } = recorded
-  if (event.kind === 'client.called') {
+  if (event.kind === 'client.requested') {
     const body = event.body === '' ? '' : ` ${event.body}`
     return `${event.id} asks: ${event.method} ${event.url}${body}.`
   }
-  if (event.kind === 'client.answered') {
+  if (event.kind === 'client.responded') {
     return `${event.id} is answered ${event.status}: ${event.body.trim().slice(0, 160)}`
   }
   const words = describe(recorded).replace(': ', machine === null ? ': ' : ' ')
@@ -135,7 +135,7 @@ function patternOf({ machine, event }: Recorded): EventPattern {
     const value: unknown = Reflect.get(event, name)
     if (typeof value === 'string' || typeof value === 'number') fields[name] = value
   }
-  if (event.kind === 'intervention.applied') fields['does.kind'] = event.does.kind
+  if (event.kind === 'action.applied') fields['does.kind'] = event.does.kind
   return { kind: event.kind, ...(machine === null ? {} : { machine }), ...fields }
 }
 

@@ -3,7 +3,7 @@ import type { ConnectionFailure, Headers } from '../../sim/network/http.ts'
 /** What one client call of the outside (a scenario step, a test, the gateway) came to. */
 export type ClientEvent =
   | {
-      readonly kind: 'client.called'
+      readonly kind: 'client.requested'
       readonly id: string
       readonly method: string
       readonly url: string
@@ -23,7 +23,7 @@ export type ClientEvent =
 
 /** A client's request has its whole answer. */
 export interface ClientAnswered {
-  readonly kind: 'client.answered'
+  readonly kind: 'client.responded'
   readonly id: string
   readonly status: number
   readonly headers: Headers

@@ -38,7 +38,7 @@ export const relay: Program<Relay, RelayOptions> = {
     const { method, path, body } = request
     const url = `http://${to.host}:${to.port}${path}`
     emit(system, {
-      kind: 'client.called',
+      kind: 'client.requested',
       id,
       method,
       url,
@@ -62,7 +62,7 @@ export const relay: Program<Relay, RelayOptions> = {
       emit(system, { kind: 'client.chunk', id, body: input.body })
     } else if (input.kind === 'ended') {
       const { status, headers } = relay.head ?? { status: 0, headers: [] }
-      emit(system, { kind: 'client.answered', id, status, headers, body: relay.body })
+      emit(system, { kind: 'client.responded', id, status, headers, body: relay.body })
       system.exit(0)
     } else if (input.kind === 'failed') {
       emit(system, { kind: 'client.failed', id, failure: input.failure })

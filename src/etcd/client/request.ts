@@ -55,7 +55,7 @@ export const curl: Program<Curl, CurlOptions> = {
 
 /** Says that the request of this name is made. */
 export function tellCalled(id: string, { method, url, body }: ClientRequest, system: System): void {
-  emit(system, { kind: 'client.called', id, method, url, body })
+  emit(system, { kind: 'client.requested', id, method, url, body })
 }
 
 /** Says what the request of this name came to, and ends the process; nothing while it is open. */
@@ -63,7 +63,7 @@ export function finish(id: string, outcome: CallOutcome | undefined, system: Sys
   if (outcome === undefined) return
   if (outcome.kind === 'answered') {
     const { status, headers, body } = outcome
-    emit(system, { kind: 'client.answered', id, status, headers, body })
+    emit(system, { kind: 'client.responded', id, status, headers, body })
   } else {
     const failure = outcome.kind === 'failed' ? outcome.failure : 'unknown-host'
     emit(system, { kind: 'client.failed', id, failure })

@@ -17,7 +17,7 @@ export type DiscoveryEvent =
       readonly token: string
       readonly peers: readonly string[]
     }
-  | { readonly kind: 'discovery.refused'; readonly token: string; readonly reason: RefusalReason }
+  | { readonly kind: 'discovery.failed'; readonly token: string; readonly reason: RefusalReason }
   | { readonly kind: 'discovery.heartbeat-sent'; readonly token: string }
 
 /** Every way in which a machine is not let into a cluster, with the file that decides it. */

@@ -50,7 +50,7 @@ export type DiscoveryOutcome =
   | { readonly kind: 'peers'; readonly peers: readonly string[] }
   /**
    * `error` is the text that etcd prints after "failed to connect discovery service[URL]: ". The
-   * program emits `discovery.refused` itself, when it gives up for this reason: a restart does not.
+   * program emits `discovery.failed` itself, when it gives up for this reason: a restart does not.
    */
   | { readonly kind: 'failed'; readonly error: string; readonly reason: RefusalReason }
 

@@ -1,7 +1,7 @@
 /** What a run of `etcdctl` says of itself. */
 export type EtcdctlEvent =
   | {
-      readonly kind: 'etcdctl.began'
+      readonly kind: 'etcdctl.started'
       /** Names the step. */
       readonly id: string
       /** The words behind `etcdctl`. */
@@ -10,10 +10,10 @@ export type EtcdctlEvent =
       readonly input: string
     }
   /** It has printed something and goes on. */
-  | { readonly kind: 'etcdctl.printed'; readonly id: string; readonly text: string }
+  | { readonly kind: 'etcdctl.output'; readonly id: string; readonly text: string }
   /** `output`: all it printed, errors included. */
   | {
-      readonly kind: 'etcdctl.ended'
+      readonly kind: 'etcdctl.exited'
       readonly id: string
       readonly code: number
       readonly output: string

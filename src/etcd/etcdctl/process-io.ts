@@ -121,7 +121,7 @@ function beginTask({ id, args, input, endpoints }: EtcdctlOptions): Task {
 export function finish(shell: Etcdctl, task: Extract<Task, { kind: 'end' }>, system: System): void {
   const { id } = shell.options
   const output = textFromBytes(`${allOf(shell.printed)}${task.out ?? ''}${task.errors ?? ''}`)
-  emit(system, { kind: 'etcdctl.ended', id, code: task.code, output })
+  emit(system, { kind: 'etcdctl.exited', id, code: task.code, output })
   system.exit(task.code)
 }
 
@@ -137,7 +137,7 @@ function allOf(printed: GrowingList<string>): string {
 export function print(shell: Etcdctl, bytes: string, system: System): void {
   if (bytes === '') return
   shell.printed.push(bytes)
-  emit(system, { kind: 'etcdctl.printed', id: shell.options.id, text: textFromBytes(bytes) })
+  emit(system, { kind: 'etcdctl.output', id: shell.options.id, text: textFromBytes(bytes) })
 }
 
 /** Prints what was heard; false when the command ends by it. */

@@ -54,7 +54,7 @@ export const etcdctl: Program<Etcdctl, EtcdctlOptions> = {
   handlesSignals: true,
   start(system, options) {
     const { id, typed } = options
-    emit(system, { kind: 'etcdctl.began', id, ...typed })
+    emit(system, { kind: 'etcdctl.started', id, ...typed })
     const shell: Etcdctl = {
       options,
       outcomes: [],

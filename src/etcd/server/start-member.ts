@@ -41,7 +41,7 @@ export function startMember(boot: Boot, plan: RaftPlan, system: System): Server 
   if (plan.kind !== 'join') {
     const { clusterId: lineage } = membership
     const lineageLearnt = { name: config.name, lineage, token: tokenOf(config) }
-    tell(system, { kind: 'cluster.lineage-learnt', ...lineageLearnt })
+    tell(system, { kind: 'cluster.id-learned', ...lineageLearnt })
   }
   reportObservations(server, system)
   const members = plan.kind === 'restart' ? [...membership.members.values()] : plan.members

@@ -9,7 +9,7 @@ export type EtcdEvent =
     }
   /** This member founded a cluster; `lineage` is new. `token` is null without discovery. */
   | {
-      readonly kind: 'cluster.founded'
+      readonly kind: 'cluster.created'
       readonly name: string
       readonly lineage: string
       readonly token: string | null
@@ -50,7 +50,7 @@ export type EtcdEvent =
     }
   /** This member learnt its cluster's lineage from the log (replay, first append or snapshot). */
   | {
-      readonly kind: 'cluster.lineage-learnt'
+      readonly kind: 'cluster.id-learned'
       readonly name: string
       readonly lineage: string
       readonly token: string | null
@@ -70,11 +70,11 @@ export type EtcdEvent =
     }
   | { readonly kind: 'member.removed'; readonly name: string; readonly member: string }
   /** This machine stands by; `leader` is the client URL it leads clients to, empty for none. */
-  | { readonly kind: 'standby.began'; readonly name: string; readonly leader: string }
+  | { readonly kind: 'standby.started'; readonly name: string; readonly leader: string }
   /** This standby has become a member, through the leader's peer URL. */
   | { readonly kind: 'standby.promoted'; readonly name: string; readonly via: string }
   /** 3.4: this machine passes requests on and is no member. */
-  | { readonly kind: 'proxy.began'; readonly name: string }
+  | { readonly kind: 'proxy.started'; readonly name: string }
   | {
       readonly kind: 'raft.became-follower'
       readonly name: string
@@ -172,34 +172,34 @@ export type EtcdRoutine =
    * clock showed by which it was decided. Both microseconds since 1970.
    */
   | {
-      readonly kind: 'store.lifetime-ended'
+      readonly kind: 'store.ttl-elapsed'
       readonly name: string
       readonly key: string
       readonly dueUs: number | null
       readonly clockUs: number
     }
   /** The change of this index, told next, only renews a lifetime: no client is told of it. */
-  | { readonly kind: 'store.renewed'; readonly name: string; readonly index: number }
+  | { readonly kind: 'store.ttl-refreshed'; readonly name: string; readonly index: number }
   | WatchBegan
   /** A client asked for changes that this member no longer remembers; `index` is its last one. */
   | {
-      readonly kind: 'watch.refused'
+      readonly kind: 'v2watch.rejected'
       readonly name: string
       readonly from: number
       readonly index: number
     }
   /** After a change, while clients wait: which changes each was sent, in this order. */
   | {
-      readonly kind: 'watch.told'
+      readonly kind: 'v2watch.notified'
       readonly name: string
       readonly told: readonly { readonly watch: number; readonly index: number }[]
     }
   /** The client went away, or will never be answered. */
-  | { readonly kind: 'watch.ended'; readonly name: string; readonly watch: number }
+  | { readonly kind: 'v2watch.ended'; readonly name: string; readonly watch: number }
 
 /** Version 3: the keys of a member have changed, or a lease has ended. */
 export interface KeysChanged {
-  readonly kind: 'keys.changed'
+  readonly kind: 'kv.changed'
   readonly name: string
   readonly revision: number
   /** All changes of this revision in their order; none for a lease without keys. */
@@ -230,7 +230,7 @@ export interface LeaseRenewed {
 
 /** Version 3: a client watches keys. */
 export interface WatcherBegan {
-  readonly kind: 'watcher.began'
+  readonly kind: 'watcher.started'
   readonly name: string
   /** Unique within the process. A watcher begins again when its member gets a snapshot. */
   readonly watcher: number
@@ -251,21 +251,21 @@ export type KeysRoutine =
   | WatcherBegan
   /** The time of a lease is over: the member that counts asks for its end. */
   | {
-      readonly kind: 'lease.overdue'
+      readonly kind: 'lease.expired'
       readonly name: string
       readonly lease: string
       readonly clockUs: number
     }
   /** A watcher is sent changes. */
   | {
-      readonly kind: 'watcher.told'
+      readonly kind: 'watcher.notified'
       readonly name: string
       readonly watcher: number
       readonly changes: readonly KeyChange[]
     }
   /** A watcher has been told of everything up to a revision; null: all that were not behind. */
   | {
-      readonly kind: 'watcher.current'
+      readonly kind: 'watcher.synced'
       readonly name: string
       readonly watcher: number | null
       readonly revision: number
@@ -274,7 +274,7 @@ export type KeysRoutine =
 
 /** A client waits for changes. */
 export interface WatchBegan {
-  readonly kind: 'watch.began'
+  readonly kind: 'v2watch.started'
   readonly name: string
   /** Unique within the process; 0 when an old change answers it at once. */
   readonly watch: number

@@ -30,7 +30,7 @@ export function tellChange(server: Watched, face: Face, event: StoreEvent, syste
   const { name } = server.config
   const { modifiedIndex: index } = event.node
   const key = keyIn(face, event.node.key)
-  if (event.isRefresh) tellRoutine(system, { kind: 'store.renewed', name, index })
+  if (event.isRefresh) tellRoutine(system, { kind: 'store.ttl-refreshed', name, index })
   if (event.action === 'expire') tell(system, { kind: 'store.expired', name, key, index })
   else tell(system, { kind: 'store.changed', name, action: event.action, key, index })
   tellWatchers(server, face, system)
@@ -54,7 +54,7 @@ export function tellExpired(
     tellChange(server, face, event, system)
     const key = keyIn(face, event.node.key)
     const dueUs = event.prevNode?.expirationUs ?? null
-    tellRoutine(system, { kind: 'store.lifetime-ended', name, key, dueUs, clockUs })
+    tellRoutine(system, { kind: 'store.ttl-elapsed', name, key, dueUs, clockUs })
   }
 }
 
@@ -77,5 +77,5 @@ function tellWatchers(server: Watched, { render }: Face, system: System): void {
     system.end(exchange)
     server.watches.delete(watcherId)
   }
-  tellRoutine(system, { kind: 'watch.told', name: server.config.name, told })
+  tellRoutine(system, { kind: 'v2watch.notified', name: server.config.name, told })
 }

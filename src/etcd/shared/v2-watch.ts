@@ -28,14 +28,14 @@ export function beginWatch(
   const result = watchKey(store, { ...options, sinceIndex: hearsFrom ?? sinceIndex })
   const { name } = config
   if (result.kind === 'error') {
-    tellRoutine(system, { kind: 'watch.refused', name, from, index: store.index })
+    tellRoutine(system, { kind: 'v2watch.rejected', name, from, index: store.index })
     return result
   }
   const path = normalizeKey(options.path)
   const watch = result.kind === 'waiting' ? result.watcherId : 0
   if (watch !== 0) server.watches.set(watch, exchange)
   tellRoutine(system, {
-    kind: 'watch.began',
+    kind: 'v2watch.started',
     name,
     watch,
     key: keyIn(face, path),
@@ -54,14 +54,14 @@ export function endWatches(server: Watched, exchange: ExchangeId, system: System
     if (watching !== exchange) continue
     server.watches.delete(watch)
     removeWatcher(server.store, watch)
-    tellRoutine(system, { kind: 'watch.ended', name: server.config.name, watch })
+    tellRoutine(system, { kind: 'v2watch.ended', name: server.config.name, watch })
   }
 }
 
 /** Forgets all who wait, because the key space is about to be another. */
 export function dropWatches(server: Watched, system: System): void {
   for (const watch of server.watches.keys()) {
-    tellRoutine(system, { kind: 'watch.ended', name: server.config.name, watch })
+    tellRoutine(system, { kind: 'v2watch.ended', name: server.config.name, watch })
   }
   server.watches.clear()
 }

@@ -33,7 +33,7 @@ export function describeServe(program: Command, terminal: Terminal, ended: Ended
   program
     .command('serve')
     .description('let real clients talk to a simulated cluster, on loopback')
-    .showHelpAfterError(helpHint(terminal, 'serve', 'new-cluster-sized'))
+    .showHelpAfterError(helpHint(terminal, 'serve', 'new-cluster-v2-discovery'))
     .allowExcessArguments(false)
     .argument('[FILE]', 'three healthy members of etcd 3.4 if left out')
     .option(

@@ -18,7 +18,7 @@ export interface MomentWish {
 /**
  * Runs a scenario up to a moment, all its events included.
  *
- * @throws {SimError} CLI_AFTER_THE_END; CLI_TRACE_IS_NO_WORLD for a saved trace; the codes of `openScenario`.
+ * @throws {SimError} CLI_AFTER_THE_END; CLI_SCENARIO_REQUIRED for a saved trace; the codes of `openScenario`.
  */
 export async function runAt(file: string, wish: MomentWish): Promise<Simulation> {
   const { bug: bugs = [] } = wish
@@ -48,7 +48,7 @@ function refuseTrace(file: string): void {
   const saved = openTrace(file, {})
   if (saved === undefined) return
   throwIssue({
-    code: 'CLI_TRACE_IS_NO_WORLD',
+    code: 'CLI_SCENARIO_REQUIRED',
     message: `"${file}" tells what has happened, and not all that each machine knew.`,
     hint: `Name its scenario, ${saved.scenario.file}, and \`--seed ${saved.seed}\`.`,
   })

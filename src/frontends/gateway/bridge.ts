@@ -70,7 +70,7 @@ function hear(event: TraceEvent, response: ServerResponse): OutsideRequest['hear
       response.write(event.body, 'latin1')
       if (response.writableLength > MOST_WAITING_BYTES) response.destroy()
       return 'head'
-    case 'client.answered':
+    case 'client.responded':
       response.end()
       return 'all'
     default:

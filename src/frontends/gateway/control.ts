@@ -191,7 +191,7 @@ Machines, members, ports, registry, broken invariants and diagnoses:
   curl ${origin}/_sim/state
 
 Events, one a line; from, only and follow may be left out:
-  curl -N '${origin}/_sim/trace?from=1&only=raft.*,client.answered&follow'
+  curl -N '${origin}/_sim/trace?from=1&only=raft.*,client.responded&follow'
 
 Do a step of the scenario language, or a list of them, in JSON or YAML:
   curl -d '{"partition": [["m1"], ["m2", "m3"]]}' ${origin}/_sim/faults

@@ -133,7 +133,7 @@ export class Session {
       const { event } = recorded
       if ('id' in event) this.listeners.get(String(event.id))?.(recorded)
     }
-    const kinds = ['client.head', 'client.chunk', 'client.answered', 'client.failed'] as const
+    const kinds = ['client.head', 'client.chunk', 'client.responded', 'client.failed'] as const
     for (const kind of kinds) run.on(kind, tell)
     return run
   }

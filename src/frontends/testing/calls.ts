@@ -7,7 +7,7 @@ import type { Caller, Life, Sent, WebRequest } from './app-context.ts'
 
 type ClientEvent = Extract<
   TraceEvent,
-  { readonly kind: 'client.head' | 'client.chunk' | 'client.answered' | 'client.failed' }
+  { readonly kind: 'client.head' | 'client.chunk' | 'client.responded' | 'client.failed' }
 >
 
 /** What the requests of a machine's code need of it. */
@@ -53,7 +53,7 @@ export class Calls {
     const hear = ({ event }: { readonly event: ClientEvent }): void => this.hear(event)
     run.on('client.head', hear)
     run.on('client.chunk', hear)
-    run.on('client.answered', hear)
+    run.on('client.responded', hear)
     run.on('client.failed', hear)
   }
 
@@ -172,7 +172,7 @@ export class Calls {
     else if (event.kind === 'client.chunk') caller.data(Buffer.from(event.body, 'latin1'))
     else {
       this.close(call)
-      if (event.kind === 'client.answered') caller.end()
+      if (event.kind === 'client.responded') caller.end()
       else caller.fail(event.failure)
     }
   }

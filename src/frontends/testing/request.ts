@@ -86,11 +86,11 @@ function hearRequest(run: Simulation, id: string): Hearing {
   const miss = ({ event }: Named<{ readonly failure: string }>): void => {
     if (event.id === id) answer = unanswered(event.failure)
   }
-  run.on('client.answered', hear).on('client.failed', miss)
+  run.on('client.responded', hear).on('client.failed', miss)
   return {
     isOver: () => answer !== undefined,
     end(failure) {
-      run.off('client.answered', hear).off('client.failed', miss)
+      run.off('client.responded', hear).off('client.failed', miss)
       return answer ?? unanswered(failure)
     },
   }
@@ -104,11 +104,11 @@ function hearCommand(run: Simulation, id: string): Hearing {
   const close = ({ event }: Named<{ readonly code: number; readonly output: string }>): void => {
     if (event.id === id) printed = { code: event.code, output: event.output }
   }
-  run.on('etcdctl.printed', print).on('etcdctl.ended', close)
+  run.on('etcdctl.output', print).on('etcdctl.exited', close)
   return {
     isOver: () => printed.code !== null,
     end() {
-      run.off('etcdctl.printed', print).off('etcdctl.ended', close)
+      run.off('etcdctl.output', print).off('etcdctl.exited', close)
       return printed
     },
   }

@@ -6,8 +6,8 @@ import type { Fault } from './fault.ts'
 
 const WORD = 'typed-'
 const KINDS = new Set([
-  ...['client.called', 'client.answered', 'client.failed'],
-  ...['etcdctl.began', 'etcdctl.printed', 'etcdctl.ended'],
+  ...['client.requested', 'client.responded', 'client.failed'],
+  ...['etcdctl.started', 'etcdctl.output', 'etcdctl.exited'],
 ])
 
 /** What was typed, where, and a name for its answer. */
@@ -39,7 +39,7 @@ export function commandsOf(simulation: Simulation, faults: readonly Fault[]): Co
     const own = typed.get(event.id)
     if (own === undefined && !event.kind.startsWith('etcdctl.')) continue
     const said = sayCommand(event, own?.line, printed.get(event.id) ?? '').trimEnd()
-    if (event.kind === 'etcdctl.printed') {
+    if (event.kind === 'etcdctl.output') {
       printed.set(event.id, (printed.get(event.id) ?? '') + event.text)
     }
     if (own !== undefined) answers.set(event.id, seq)
@@ -52,15 +52,15 @@ export function commandsOf(simulation: Simulation, faults: readonly Fault[]): Co
 /** The command at its beginning, then what it prints. `printed`: what it has printed before. */
 function sayCommand(event: Recorded['event'], line: string | undefined, printed: string): string {
   switch (event.kind) {
-    case 'client.answered':
+    case 'client.responded':
       return event.body || `${event.status}`
     case 'client.failed':
       return `No answer: ${sayFailure(event.failure)}`
-    case 'etcdctl.printed':
+    case 'etcdctl.output':
       return event.text
-    case 'etcdctl.ended':
+    case 'etcdctl.exited':
       return event.output.slice(printed.length) || (event.code === 0 ? '' : `exit ${event.code}`)
-    case 'etcdctl.began':
+    case 'etcdctl.started':
       return `$ ${line ?? `etcdctl ${event.args.join(' ')}`}`
     default:
       return `$ ${line}`

@@ -22,8 +22,8 @@ export function reachedIn({ scenario, chronicle }: Run): readonly string[] {
   if (scenario.storm === undefined) return []
   const reached = new Set<string>()
   for (const { event } of chronicle) {
-    if (event.kind === 'intervention.applied') reached.add(`fault ${event.does.kind}`)
-    else if (event.kind === 'client.answered') reached.add(`answer ${event.status}`)
+    if (event.kind === 'action.applied') reached.add(`fault ${event.does.kind}`)
+    else if (event.kind === 'client.responded') reached.add(`answer ${event.status}`)
     else if (event.kind === 'client.failed') reached.add('no answer')
     else reached.add(event.kind)
   }

@@ -9,7 +9,7 @@ export function settled(story: Scenario, chronicle: ChronicleView): Scenario {
   if (!story.steps.some(({ does }) => does.some(({ kind }) => kind === 'find'))) return story
   const steps: ScenarioStep[] = []
   for (const { t, event } of chronicle) {
-    if (event.kind !== 'intervention.applied' || event.does.kind === 'find') continue
+    if (event.kind !== 'action.applied' || event.does.kind === 'find') continue
     steps.push({ at: t, does: [event.does] })
   }
   return { ...story, steps }

@@ -23,7 +23,7 @@ const CANARY = 1000
  * computed time there must be a leader, every member must take a write, and all must hold all of these.
  *
  * @param seed Decides everything: machines, settings, the mix of faults, what clients ask, and chance itself.
- * @throws {SimError} CHANCE_MISSING_SEED.
+ * @throws {SimError} PRNG_MISSING_SEED.
  */
 export function stormOf(wish: StormWish, seed: string): Scenario {
   const dice = new Dice(`storm ${seed}`)

@@ -8,7 +8,7 @@ import { Chance } from '../../sim/kernel/prng.ts'
 export class Dice {
   private readonly chance: Chance
 
-  /** @throws {SimError} CHANCE_MISSING_SEED. */
+  /** @throws {SimError} PRNG_MISSING_SEED. */
   constructor(seed: string) {
     this.chance = new Chance(seed)
   }

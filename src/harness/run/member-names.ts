@@ -40,7 +40,7 @@ export class NameBook implements WorldSink {
       case 'server.listening':
         if (machine !== 'discovery') this.serving.set(event.name, event)
         break
-      case 'cluster.founded':
+      case 'cluster.created':
       case 'cluster.bootstrapped':
       case 'cluster.join-accepted':
         break

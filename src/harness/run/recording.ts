@@ -43,7 +43,7 @@ export class Recording {
   /**
    * The story of a run up to now.
    *
-   * @throws {SimError} RUN_IS_NO_STORY when something was done for which stories have no word.
+   * @throws {SimError} RUN_NOT_SERIALIZABLE when something was done for which stories have no word.
    */
   scenarioOf(run: {
     readonly scenario: Scenario
@@ -78,7 +78,7 @@ export class Recording {
 
 function refuseStory(why: string): never {
   return throwIssue({
-    code: 'RUN_IS_NO_STORY',
+    code: 'RUN_NOT_SERIALIZABLE',
     message: `This run cannot be told as a story: ${why}.`,
     hint: 'Repeat it by the same calls, or leave this out.',
   })

@@ -18,7 +18,7 @@ const DEAF: ForkableSink = {
 export class Replay {
   private readonly stepper: Stepper<ForkableSink>
 
-  /** @throws {SimError} BUG_UNKNOWN, CHANCE_MISSING_SEED. */
+  /** @throws {SimError} BUG_UNKNOWN, PRNG_MISSING_SEED. */
   constructor(scenario: Scenario, options: CompileOptions = {}) {
     const story = withSeed(scenario, options.seed)
     const world = World.create(compile(story, options), DEAF, partsOf(options))

@@ -74,7 +74,7 @@ export type Verdict =
  * Runs a scenario from its start to its end and judges it. The same scenario and options always give the same
  * run, to the last event.
  *
- * @throws {SimError} BUG_UNKNOWN, BUG_NAME_TAKEN, INVARIANT_NAME_TAKEN, CHANCE_MISSING_SEED. What goes wrong in
+ * @throws {SimError} BUG_UNKNOWN, BUG_NAME_TAKEN, INVARIANT_NAME_TAKEN, PRNG_MISSING_SEED. What goes wrong in
  * the simulated world is no error: `verdict` tells it.
  *
  * @example

@@ -93,7 +93,7 @@ export class Simulation implements RunView {
   /**
    * Begins a scenario: time is 0, and nothing has happened.
    *
-   * @throws {SimError} BUG_UNKNOWN, BUG_NAME_TAKEN, INVARIANT_NAME_TAKEN, CHANCE_MISSING_SEED,
+   * @throws {SimError} BUG_UNKNOWN, BUG_NAME_TAKEN, INVARIANT_NAME_TAKEN, PRNG_MISSING_SEED,
    * SIMULATION_BAD_KEEP.
    */
   static start(scenario: Scenario, options: SimulationOptions = {}): Simulation {
@@ -298,7 +298,7 @@ export class Simulation implements RunView {
    * Expectations and narration are left out: they told of a world that nobody disturbed. Bugs, programs and
    * invariants of one's own are handed to the new run as to this one.
    *
-   * @throws {SimError} RUN_IS_NO_STORY after `pinChance`, after `fork` with another seed, and without `keepSteps`.
+   * @throws {SimError} RUN_NOT_SERIALIZABLE after `pinChance`, after `fork` with another seed, and without `keepSteps`.
    */
   recorded(): Scenario {
     return this.parts.recording.scenarioOf(this)
@@ -331,7 +331,7 @@ export class Simulation implements RunView {
    * A copy that goes on by itself; listeners are not copied.
    *
    * @param options With a `seed`, chance is another one from now on: the same past, another future.
-   * @throws {SimError} CHANCE_MISSING_SEED.
+   * @throws {SimError} PRNG_MISSING_SEED.
    */
   fork({ seed = this.seed }: { readonly seed?: string } = {}): Simulation {
     const { scenario, options, chronicle, packets, checker, watch, names, recording } = this.parts

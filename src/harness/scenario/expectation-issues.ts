@@ -22,11 +22,11 @@ export const EXPECTATION_ISSUES = {
     message: (d) => `The span from ${d.from} until ${d.until} is empty.`,
     hint: () => 'Let "from" be the earlier time.',
   }),
-  SCENARIO_NO_CLAIM: words<{ known: readonly string[] }>({
+  SCENARIO_NO_ASSERTION: words<{ known: readonly string[] }>({
     message: () => 'This expectation claims nothing.',
     hint: (d) => `Add what must hold: ${listed(d.known)}.`,
   }),
-  SCENARIO_IDLE_WORD: words<{ key: string; owner: string }>({
+  SCENARIO_UNUSED_WORD: words<{ key: string; owner: string }>({
     message: (d) => `"${d.key}" says more about ${d.owner}, which is not claimed here.`,
     hint: (d) => `Add ${d.owner}, or remove "${d.key}".`,
   }),

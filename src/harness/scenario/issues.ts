@@ -77,7 +77,7 @@ const ISSUES = {
         ? 'Give each file a path of its own, such as `path: /var/lib/site/user-data`.'
         : 'Remove one of the two, or name another provider.',
   }),
-  SCENARIO_IDLE_DATASOURCE_KEY: words<{
+  SCENARIO_UNUSED_DATASOURCE_KEY: words<{
     key: string
     provider: string
     providers: readonly string[]
@@ -169,7 +169,7 @@ const ISSUES = {
     hint: (d) =>
       suggest(d, `Use one of ${listed(d.known)}: the id of a member, or of the lease of a step.`),
   }),
-  SCENARIO_IDLE_PEER_URLS: words<{ change: string }>({
+  SCENARIO_UNUSED_PEER_URLS: words<{ change: string }>({
     message: (d) => `"peer-urls" means nothing to "${d.change}".`,
     hint: () => 'Remove "peer-urls"; it belongs to add and update.',
   }),
@@ -207,7 +207,7 @@ const ISSUES = {
     message: () => 'This step is done at once and has no time of its own.',
     hint: () => 'Remove "at", and send the step when its time has come.',
   }),
-  SCENARIO_CROWDED_STEP: words<{ keys: readonly string[] }>({
+  SCENARIO_MULTIPLE_ACTIONS: words<{ keys: readonly string[] }>({
     message: (d) => `This step does several things: ${listed(d.keys)}.`,
     hint: () => 'Write one step for each; steps may have the same time.',
   }),
@@ -239,12 +239,12 @@ const ISSUES = {
     message: (d) => `"${d.name}" stands in two groups of the partition.`,
     hint: () => 'Put each host in one group at most.',
   }),
-  SCENARIO_IDLE_NAME: words<{ id: string }>({
+  SCENARIO_UNUSED_NAME: words<{ id: string }>({
     message: (d) => `"as: ${d.id}" names a response or a fault, but this step has neither.`,
     hint: () =>
       'Remove "as", or use it with put, get, delete, watch, curl, relay or member, or with a fault such as partition.',
   }),
-  SCENARIO_IDLE_END: words<{ faults: readonly string[] }>({
+  SCENARIO_UNUSED_END: words<{ faults: readonly string[] }>({
     message: () => '"lasts" says when a fault ends, but this step is over at once.',
     hint: (d) => `Remove "lasts", or use it with one of ${listed(d.faults)}.`,
   }),

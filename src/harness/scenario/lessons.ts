@@ -35,9 +35,9 @@ export const LESSONS: readonly Lesson[] = [
     stories: [
       'ttl-expiry',
       'dead-cluster',
-      'stale-token-silent',
+      'stale-token',
       'split-brain',
-      'burnt-token',
+      'token-state-without-cluster',
       'wiped-disk-same-name',
       'new-name-same-address',
     ],
@@ -70,10 +70,10 @@ export const LESSONS: readonly Lesson[] = [
   {
     title: 'The same with etcd 3.4',
     stories: [
-      'new-cluster-sized',
+      'new-cluster-v2-discovery',
       'half-bootstrap',
       'fourth-machine-becomes-proxy',
-      'stale-token-sized',
+      'stale-token-v2-discovery',
       'duplicate-name',
       'wrong-url-spelling',
       'reboot-without-discovery',
@@ -98,11 +98,11 @@ export const LESSONS: readonly Lesson[] = [
     stories: [
       'two-counters',
       'timed-out-and-stored',
-      'old-read',
+      'stale-read',
       'lease-lives-twice',
-      'two-bosses',
+      'two-election-winners',
       'paused-lock-holder',
-      'watcher-comes-back',
+      'watch-resume',
       'database-full',
     ],
   },
@@ -113,33 +113,33 @@ export const SHORT_WAY: readonly string[] = [
   'new-cluster',
   'one-write',
   'leader-partition',
-  'stale-token-silent',
+  'stale-token',
   'split-brain',
-  'new-cluster-sized',
+  'new-cluster-v2-discovery',
   'replace-a-dead-member',
   'paused-lock-holder',
 ]
 
 /** Stories that are tests rather than lessons, with the lesson's story that tells the same. */
 const DOUBLES: ReadonlyMap<string, string> = new Map([
-  ['stale-token-refused', 'stale-token-silent'],
+  ['stale-token-refused', 'stale-token'],
   ['stale-peers-are-harmless', 'late-joiner'],
-  ['late-joiner-sized', 'fourth-machine-becomes-proxy'],
+  ['late-joiner-v2-discovery', 'fourth-machine-becomes-proxy'],
   ['fourth-machine-exits', 'fourth-machine-becomes-proxy'],
-  ['thirty-machines-sized', 'fourth-machine-becomes-proxy'],
-  ['service-unreachable-sized', 'service-unreachable'],
-  ['service-hanging-sized', 'service-unreachable'],
-  ['two-regions-sized', 'wrong-peer-address-third'],
+  ['thirty-machines-v2-discovery', 'fourth-machine-becomes-proxy'],
+  ['service-unreachable-v2-discovery', 'service-unreachable'],
+  ['service-hanging-v2-discovery', 'service-unreachable'],
+  ['two-regions-v2-discovery', 'wrong-peer-address-third'],
   ['leader-partition-5', 'leader-partition-3'],
   ['ttl-without-quorum', 'quorum-lost'],
 ])
 
 /** Stories that tell the same of etcd 0.4 and 3.4. */
 const TWINS: readonly (readonly string[])[] = [
-  ['new-cluster', 'new-cluster-sized'],
+  ['new-cluster', 'new-cluster-v2-discovery'],
   ['late-joiner', 'fourth-machine-becomes-proxy'],
   ['leader-partition', 'leader-partition-3'],
-  ['stale-token-silent', 'stale-token-sized'],
+  ['stale-token', 'stale-token-v2-discovery'],
 ]
 
 /** The story that tells the same in the other edition; undefined where there is none. */

@@ -27,7 +27,7 @@ export interface ConfigRejected {
 
 /** The user-data was applied, but hardly as its writer meant it. The machine does not know this. */
 export interface ConfigFlawed {
-  readonly kind: 'config.flawed'
+  readonly kind: 'config.warning'
   /** A code of `lintUserData`: "CLOUD_CONFIG_UNKNOWN_KEY". */
   readonly code: string
   /** Line as an editor counts it, from 1; 0 when unknown. */

@@ -30,7 +30,7 @@ const readFlaws = memoize((input: string): readonly DocumentFlaw[] => {
   return issues.map((issue) => {
     const match = matchRule(issue)
     return {
-      kind: 'config.flawed',
+      kind: 'config.warning',
       code: issue.code,
       line: issue.line ?? 0,
       data: issue.data ?? {},

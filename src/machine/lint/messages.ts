@@ -1,7 +1,7 @@
 /**
  * The lint rules for user-data that is applied, though probably not as its author intended.
  *
- * A rule reports a code and data. Its wording is derived from those two alone, so a `config.flawed` event records no
+ * A rule reports a code and data. Its wording is derived from those two alone, so a `config.warning` event records no
  * text, and rewording a message changes neither fingerprints nor diagnoses.
  */
 import type { Issue, IssueData } from '../../base/errors.ts'
@@ -461,7 +461,7 @@ export type RuleMatch<R extends LintRule = LintRule> = {
   [K in R]: { readonly rule: K; readonly data: Readonly<DataOf[K]> }
 }[R]
 
-/** What identifies an issue, in an `Issue` or in a `config.flawed` event. */
+/** What identifies an issue, in an `Issue` or in a `config.warning` event. */
 type Coded = { readonly code: string; readonly data?: IssueData }
 
 function wordingOf<R extends LintRule>({ rule, data }: RuleMatch<R>): Wording {
@@ -481,7 +481,7 @@ export function matchRule({ code, data }: Coded): RuleMatch | undefined {
   return { rule, data } as RuleMatch
 }
 
-/** Produces the message and the hint of a `config.flawed` event. */
+/** Produces the message and the hint of a `config.warning` event. */
 export function describeWarning(warning: Coded): Wording {
   const report = warning.data?.report
   if (typeof report === 'string') return describeButaneReport(report)

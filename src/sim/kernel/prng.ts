@@ -46,7 +46,7 @@ export class Chance {
 
   /**
    * @param seed Any text.
-   * @throws {SimError} CHANCE_MISSING_SEED when it is empty: the generator would choose one itself.
+   * @throws {SimError} PRNG_MISSING_SEED when it is empty: the generator would choose one itself.
    */
   constructor(seed: string, from?: Chance) {
     this.streams = from?.streams ?? streamsOf(seed)
@@ -112,7 +112,7 @@ export class Chance {
    * is drawn from 53 random bits.
    *
    * @param low A safe integer, at most `high`; `high - low` is below 2^53.
-   * @throws {SimError} CHANCE_PIN_OUT_OF_RANGE when the next pinned value lies outside.
+   * @throws {SimError} PRNG_STUB_OUT_OF_RANGE when the next pinned value lies outside.
    */
   between(stream: number, low: number, high: number): number {
     const span = high - low + 1
@@ -161,7 +161,7 @@ export class Chance {
   /**
    * A copy that draws by another seed from here on. Pinned values and the count of draws stay.
    *
-   * @throws {SimError} CHANCE_MISSING_SEED.
+   * @throws {SimError} PRNG_MISSING_SEED.
    */
   reseeded(seed: string): Chance {
     const copy = this.clone()
@@ -192,7 +192,7 @@ export class Chance {
     if (Number.isInteger(value) && value >= low && value <= high) return value
     const name = this.streams.names[stream] ?? ''
     return throwIssue({
-      code: 'CHANCE_PIN_OUT_OF_RANGE',
+      code: 'PRNG_STUB_OUT_OF_RANGE',
       message: `The stream "${name}" is pinned to ${value}, but here it draws from ${low} to ${high}.`,
       hint: `Pin "${name}" to a whole number from ${low} to ${high}, for example ${low}.`,
     })
@@ -221,7 +221,7 @@ export class Chance {
 function streamsOf(seed: string): Streams {
   if (seed === '') {
     throwIssue({
-      code: 'CHANCE_MISSING_SEED',
+      code: 'PRNG_MISSING_SEED',
       message: 'The seed is empty.',
       hint: 'Give any other text, for example seed: "1".',
     })

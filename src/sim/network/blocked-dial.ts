@@ -22,7 +22,7 @@ export function noteBarred(
   if (network.barred.has(key)) return
   network.barred.add(key)
   const to = network.hosts[owner]?.name ?? ''
-  port.emit(from, { kind: 'dial.barred', to, address, why })
+  port.emit(from, { kind: 'dial.blocked', to, address, why })
 }
 
 function whyBarred(

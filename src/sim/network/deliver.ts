@@ -305,7 +305,7 @@ function report(
 ): void {
   exchange.reported = true
   port.emit(connection.clientHost, {
-    kind: 'http.answered',
+    kind: 'http.responded',
     exchange: exchange.id,
     from: network.hosts[connection.serverHost]?.name ?? exchange.target,
     status: exchange.head?.status ?? 0,

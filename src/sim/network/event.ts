@@ -25,7 +25,7 @@ export interface HttpRequested {
 
 /** The whole answer, or its head and first chunk of a stream, arrived at the client. */
 export interface HttpAnswered {
-  readonly kind: 'http.answered'
+  readonly kind: 'http.responded'
   readonly exchange: ExchangeId
   readonly from: string
   readonly status: number
@@ -67,7 +67,7 @@ export interface LinkDelivering {
  * and again after a firewall's rule or a block was added. Nobody on the spot knows it.
  */
 export interface DialBarred {
-  readonly kind: 'dial.barred'
+  readonly kind: 'dial.blocked'
   /** Host that has the address. */
   readonly to: string
   /** As it was dialled: `host:port`. */

@@ -2,7 +2,7 @@ import type { BugSwitch } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd issue 22376. */
 export const COMPACTION_TAKES_LATEST: BugSwitch = {
-  name: 'compaction-takes-latest',
+  name: 'compaction-drops-latest',
   replaces: 'member.keepsLatest',
   plant: (rules) => ({
     ...rules,

@@ -2,7 +2,7 @@ import type { BugSwitch } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd pull request 4778. */
 export const LEASES_END_WITH_LEADER: BugSwitch = {
-  name: 'leases-end-with-leader',
+  name: 'lease-not-refreshed-on-promote',
   replaces: 'member.renewsLeases',
   plant: (rules) => ({
     ...rules,

@@ -2,7 +2,7 @@ import type { BugSwitch } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd issues 8243 and 8501. */
 export const OLD_TERMS_UNANSWERED: BugSwitch = {
-  name: 'old-terms-unanswered',
+  name: 'stale-term-ignored',
   replaces: 'raft.answersOldTerms',
   plant: (rules) => ({
     ...rules,

@@ -2,7 +2,7 @@ import type { BugSwitch } from '../runtime/bug-hooks.ts'
 
 /** Source: Reserve of the catalogue: lifetimes belong into the log. */
 export const OWN_CLOCK_EXPIRY: BugSwitch = {
-  name: 'own-clock-expiry',
+  name: 'ttl-uses-local-clock',
   replaces: 'expiry.dueBy',
   plant: (rules) => ({
     ...rules,

@@ -5,7 +5,7 @@ import type { BugSwitch } from '../runtime/bug-hooks.ts'
 
 /** Source: Raft paper, section 2: what a request does is decided in the order of the log. */
 export const COMPARED_WHEN_ASKED: BugSwitch = {
-  name: 'compared-when-asked',
+  name: 'txn-compare-before-apply',
   replaces: 'member.logsTransaction',
   plant: (rules) => ({
     ...rules,

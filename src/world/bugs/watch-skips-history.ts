@@ -2,7 +2,7 @@ import type { BugSwitch } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd issue 18089. */
 export const WATCH_SKIPS_PAST: BugSwitch = {
-  name: 'watch-skips-past',
+  name: 'watch-skips-history',
   replaces: 'member.watchesKeysFrom',
   plant: (rules) => ({
     ...rules,

@@ -66,9 +66,9 @@ const roundOf = ({ edition }: Blueprint): Micros => seconds(edition === '0.4' ? 
  * What comes again and again while nothing changes. Lines and what a command prints are no news either: what
  * changes is told by an event of its own.
  */
-const RECURRING: ReadonlySet<string> = new Set<WorldEvent['kind'] | 'etcdctl.printed'>([
+const RECURRING: ReadonlySet<string> = new Set<WorldEvent['kind'] | 'etcdctl.output'>([
   'journal.line',
-  'etcdctl.printed',
+  'etcdctl.output',
   'raft.became-candidate',
   'raft.peer-unreachable',
   'raft.snapshot-taken',

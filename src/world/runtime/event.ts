@@ -11,13 +11,13 @@ import type { Fault, Intervention } from './action.ts'
 
 /** A step of the outside took effect. */
 export interface InterventionApplied {
-  readonly kind: 'intervention.applied'
+  readonly kind: 'action.applied'
   readonly does: Intervention
 }
 
 /** A fault has lasted as long as it was to; one that is healed does not tell. */
 export interface FaultEnded {
-  readonly kind: 'fault.ended'
+  readonly kind: 'fault.healed'
   /** As it was begun. */
   readonly does: Fault
 }

@@ -84,7 +84,7 @@ export class World {
   /**
    * Builds a world at time 0: nothing has happened, the first events are due.
    *
-   * @throws {SimError} WORLD_TOO_MANY_MACHINES, WORLD_UNKNOWN_BUG, CHANCE_MISSING_SEED.
+   * @throws {SimError} WORLD_TOO_MANY_MACHINES, WORLD_UNKNOWN_BUG, PRNG_MISSING_SEED.
    */
   static create(blueprint: Blueprint, sink: WorldSink, parts: WorldParts = {}): World {
     checkSize(blueprint)

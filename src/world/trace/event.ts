@@ -3,7 +3,7 @@ import type { Stamped } from '../runtime/trace-record.ts'
 
 /** An invariant no longer holds. */
 export interface CheckViolated {
-  readonly kind: 'check.violated'
+  readonly kind: 'invariant.violated'
   readonly invariant: string
   /** What is wrong, a whole sentence with names, terms and indexes. */
   readonly claim: string

@@ -35,7 +35,7 @@ interface Part {
 
 /**
  * A chronicle for reading: events by their number, in order. An event is made anew when it is read:
- * compare them by value. Whoever begins before `first` is refused with CHRONICLE_NOT_KEPT.
+ * compare them by value. Whoever begins before `first` is refused with TRACE_NOT_RETAINED.
  */
 export interface ChronicleView extends Iterable<Recorded> {
   /** Number of the last event; 0 before the first. */
@@ -45,25 +45,25 @@ export interface ChronicleView extends Iterable<Recorded> {
   /**
    * The event with this number; undefined when there is none yet.
    *
-   * @throws {SimError} CHRONICLE_NOT_KEPT when there is none any more.
+   * @throws {SimError} TRACE_NOT_RETAINED when there is none any more.
    */
   at(seq: number): Recorded | undefined
   /**
    * Events with this number and higher, in order; those that come while reading are included.
    *
-   * @throws {SimError} CHRONICLE_NOT_KEPT when the first of them is not kept any more.
+   * @throws {SimError} TRACE_NOT_RETAINED when the first of them is not kept any more.
    */
   from(seq: number): Iterable<Recorded>
   /**
    * Events of these kinds, in order.
    *
-   * @throws {SimError} CHRONICLE_NOT_KEPT unless all events are kept.
+   * @throws {SimError} TRACE_NOT_RETAINED unless all events are kept.
    */
   of(kinds: ReadonlySet<string>): Iterable<Recorded>
   /**
    * All events but those that only repeated what was told right before, while a quiet time was leapt over.
    *
-   * @throws {SimError} CHRONICLE_NOT_KEPT unless all events are kept.
+   * @throws {SimError} TRACE_NOT_RETAINED unless all events are kept.
    */
   unrepeated(): Iterable<Recorded>
 }
@@ -158,7 +158,7 @@ export class Chronicle implements WorldSink, ChronicleView {
   /**
    * All events in order.
    *
-   * @throws {SimError} CHRONICLE_NOT_KEPT unless all are kept.
+   * @throws {SimError} TRACE_NOT_RETAINED unless all are kept.
    */
   [Symbol.iterator](): Generator<Recorded> {
     return this.from(1)
@@ -197,7 +197,7 @@ export class Chronicle implements WorldSink, ChronicleView {
     const { first } = this
     if (seq >= first) return
     throwIssue({
-      code: 'CHRONICLE_NOT_KEPT',
+      code: 'TRACE_NOT_RETAINED',
       message: `Event ${seq} is needed here, but the run has kept only those from number ${first} on.`,
       hint: 'Run it without `keep`, or with a greater one.',
     })
@@ -263,7 +263,7 @@ const isRepetition = (events: Part['events']): events is Repetition<Stamped> => 
 
 /** Only whole requests and answers are long. */
 function textIn(event: TraceEvent): number {
-  if (event.kind === 'intervention.applied')
+  if (event.kind === 'action.applied')
     return 'body' in event.does ? (event.does.body?.length ?? 0) : 0
   return 'body' in event ? event.body.length : 0
 }

@@ -32,7 +32,7 @@ test('merges findings whose parameters differ only in machine names and addresse
 })
 
 test('does not merge findings of different rules or with different names', () => {
-  expect(machinesOf([finding('m1'), finding('m2', { name: 'old-disk' })], [finding('m3')])).toEqual(
+  expect(machinesOf([finding('m1'), finding('m2', { name: 'stale-data-dir' })], [finding('m3')])).toEqual(
     [['m1'], ['m2'], ['m3']],
   )
 })

@@ -17,5 +17,5 @@ test('a rule must declare the names of its findings', () => {
   ]
 
   expect(runRule({ names: ['lost-disk'], detect }, factsOf([]), [])).toHaveLength(1)
-  expect(() => runRule({ names: ['old-disk'], detect }, factsOf([]), [])).toThrow('"lost-disk"')
+  expect(() => runRule({ names: ['stale-data-dir'], detect }, factsOf([]), [])).toThrow('"lost-disk"')
 })

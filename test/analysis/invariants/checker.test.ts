@@ -14,21 +14,21 @@ test('the checker feeds every invariant and counts what each has looked at', () 
   }
 
   expect(INVARIANT_NAMES).toEqual([
-    'one-leader-per-term',
-    'logs-match',
-    'committed-entries-stay',
-    'one-founder-per-token',
+    'election-safety',
+    'log-matching',
+    'committed-entries-durable',
+    'one-bootstrap-per-token',
     'one-cluster-per-token',
-    'exactly-size-members',
+    'discovery-size-respected',
     'membership-agrees',
-    'applied-state-agrees',
+    'state-machine-safety',
     'indexes-increase',
     'ttl-never-early',
-    'watch-events-complete',
+    'v2-watch-reliable',
     'revisions-increase',
     'lease-never-early',
-    'lease-keys-together',
-    'watchers-hear-all',
+    'lease-revoke-atomic',
+    'watch-reliable',
   ])
   expect(checker.results.map(({ looked }) => looked)).toEqual([
     2, 2, 2, 0, 0, 0, 2, 2, 0, 0, 0, 0, 0, 0, 0,
@@ -56,7 +56,7 @@ test('routine events count as well, and a day of clock entries stays in bounded 
   }
   checker.routine({ ...place, machine: 'm2', event: committed('m2', [day, 0, 77]) })
 
-  expect(checker.violations.map(({ invariant }) => invariant)).toEqual(['committed-entries-stay'])
+  expect(checker.violations.map(({ invariant }) => invariant)).toEqual(['committed-entries-durable'])
   expect(JSON.stringify(checker).length).toBeLessThan(4_000_000)
 })
 

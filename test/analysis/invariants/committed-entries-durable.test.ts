@@ -14,7 +14,7 @@ test('another entry at a committed index is a violation', () => {
 
   expect(violationsOf(committedEntriesStay, run)).toEqual([
     {
-      invariant: 'committed-entries-stay',
+      invariant: 'committed-entries-durable',
       claim:
         'm2 commits another entry (term 3) at index 2 than was committed there before (term 1).',
       data: { machines: ['m2'], term: 3, index: 2 },

@@ -9,7 +9,7 @@ test('two leaders in one term of one lineage are a violation', () => {
 
   expect(violationsOf(oneLeaderPerTerm, run)).toEqual([
     {
-      invariant: 'one-leader-per-term',
+      invariant: 'election-safety',
       claim: 'm1 and m3 both became leader in term 4 of cluster m1@1.',
       summary: 'm1 and m3 both became leader in term 4.',
       data: { machines: ['m1', 'm3'], term: 4 },

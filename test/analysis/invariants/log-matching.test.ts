@@ -14,7 +14,7 @@ test('different commands at one index and term are a violation', () => {
 
   expect(violationsOf(logsMatch, run)).toEqual([
     {
-      invariant: 'logs-match',
+      invariant: 'log-matching',
       claim: 'The logs of m1 and m2 both have index 1 of term 1, but with different commands.',
       data: { machines: ['m1', 'm2'], term: 1, index: 1 },
       at: 2,

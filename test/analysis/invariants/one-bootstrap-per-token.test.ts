@@ -17,7 +17,7 @@ test('a second machine that founds under a token is a violation, told once with 
 
   expect(violationsOf(oneFounderPerToken, run)).toEqual([
     {
-      invariant: 'one-founder-per-token',
+      invariant: 'one-bootstrap-per-token',
       claim: 'm4 starts a cluster under token t, which m1 started before.',
       data: { machines: ['m4', 'm1'] },
       at: 6,

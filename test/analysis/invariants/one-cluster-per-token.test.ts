@@ -19,7 +19,7 @@ const SECOND: readonly Told[] = [
 
 test('two live lineages under one token are a violation that names both foundings and the cut', () => {
   const cut = {
-    kind: 'intervention.applied',
+    kind: 'action.applied',
     does: { kind: 'partition', groups: [['m1', 'm2'], ['m4']] },
   } as const
   const run = runOf(...FIRST, [5, null, cut], ...SECOND)

@@ -29,11 +29,11 @@ export function leads(name: string, term: number, lineage = LINEAGE): TraceEvent
 }
 
 export function learnt(name: string, lineage = LINEAGE): TraceEvent {
-  return { kind: 'cluster.lineage-learnt', name, lineage, token: null }
+  return { kind: 'cluster.id-learned', name, lineage, token: null }
 }
 
 export function founded(name: string, lineage: string, token: string | null): TraceEvent {
-  return { kind: 'cluster.founded', name, lineage, token }
+  return { kind: 'cluster.created', name, lineage, token }
 }
 
 export function exited(program: string): TraceEvent {

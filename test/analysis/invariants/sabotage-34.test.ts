@@ -57,7 +57,7 @@ test('ttl-never-early is broken where members go by their own clocks', () => {
   expect(found.map(({ claim }) => claim)).toEqual([early, early])
 })
 
-test('watch-events-complete is broken where a waiting client is forgotten', () => {
+test('v2-watch-reliable is broken where a waiting client is forgotten', () => {
   const forgetful = meddled(({ store }) => store.watchers.byPath.clear())
 
   expect(liveOn(forgetful)).toEqual([

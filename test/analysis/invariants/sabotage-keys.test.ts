@@ -53,12 +53,12 @@ test('revisions-increase is broken by a member that forgets its revision', () =>
   expect(liveOn(forgetful)).toContain('revisions-increase: On m1 revision 3 came after 4.')
 })
 
-test('applied-state-agrees is broken by a member that writes something else', () => {
+test('state-machine-safety is broken by a member that writes something else', () => {
   const different = meddled(['m1', 'm2', 'm3'], ({ backend }, on) => {
     if (on === 'm2' && backend.keys.revision === 3) backend.keys.digest = 1
   })
 
-  expect(liveOn(different).join()).toMatch(/applied-state-agrees: .* key spaces differ/)
+  expect(liveOn(different).join()).toMatch(/state-machine-safety: .* key spaces differ/)
 })
 
 test('lease-never-early is broken by a leader that counts too fast', () => {
@@ -70,20 +70,20 @@ test('lease-never-early is broken by a leader that counts too fast', () => {
   expect(liveOn(hasty).join()).toMatch(/lease-never-early: On m1 a lease of 5 s ends \d+ us before/)
 })
 
-test('lease-keys-together is broken by a lease that forgets a key', () => {
+test('lease-revoke-atomic is broken by a lease that forgets a key', () => {
   const forgetful = meddled(['m1'], ({ backend }) => {
     for (const lease of backend.leases.byId.values()) lease.keys.delete('ac')
   })
 
   expect(liveOn(forgetful)).toEqual([
-    'lease-keys-together: On m1 the key ac stays when its lease ends.',
+    'lease-revoke-atomic: On m1 the key ac stays when its lease ends.',
   ])
 })
 
-test('watchers-hear-all is broken by a member that forgets who watches a key', () => {
+test('watch-reliable is broken by a member that forgets who watches a key', () => {
   const forgetful = meddled(['m1'], ({ calls }) => calls.ofKey.clear())
 
   expect(liveOn(forgetful)).toEqual([
-    expect.stringMatching(/^watchers-hear-all: On m1 who watches a was not told of revision \d\.$/),
+    expect.stringMatching(/^watch-reliable: On m1 who watches a was not told of revision \d\.$/),
   ])
 })

@@ -83,10 +83,10 @@ const withGoraft =
   (rules: WorldRules): WorldRules => ({ ...rules, goraft: { ...rules.goraft, ...rule } })
 
 describe('a sabotaged world breaks', () => {
-  test('one-leader-per-term, where the own vote makes a leader', () => {
+  test('election-safety, where the own vote makes a leader', () => {
     const world = new Sabotaged(withGoraft({ winsElection: () => true })).at(20, apart)
 
-    const violation = world.firstOf('one-leader-per-term')
+    const violation = world.firstOf('election-safety')
 
     expect(violation?.claim).toMatch(/^m[23] and m[23] both became leader in term 1 of cluster m1@/)
     expect(new Set(world.causesOf(violation))).toEqual(
@@ -94,12 +94,12 @@ describe('a sabotaged world breaks', () => {
     )
   })
 
-  test('logs-match, where two leaders of one term are written to', () => {
+  test('log-matching, where two leaders of one term are written to', () => {
     const world = new Sabotaged(withGoraft({ winsElection: () => true }))
       .at(20, apart)
       .at(25, put('m2', 'red'), put('m3', 'blue'))
 
-    const violation = world.firstOf('logs-match')
+    const violation = world.firstOf('log-matching')
 
     expect(violation?.claim).toMatch(/^The logs of m\d and m\d both have index \d+ of term 1, but/)
     expect(world.causesOf(violation)).toEqual([
@@ -108,7 +108,7 @@ describe('a sabotaged world breaks', () => {
     ])
   })
 
-  test('committed-entries-stay, where a short log may lead and a follower takes all it is sent', () => {
+  test('committed-entries-durable, where a short log may lead and a follower takes all it is sent', () => {
     const rules = withGoraft({
       mayGrantVote: () => true,
       logMatches: ({ prevLogIndex, lastIndex }) => prevLogIndex <= lastIndex,
@@ -118,7 +118,7 @@ describe('a sabotaged world breaks', () => {
       .at(25, put('m1', 'green'))
       .at(28, { kind: 'crash', machine: 'm1', disk: 'kept' }, { kind: 'heal' })
 
-    const violation = world.firstOf('committed-entries-stay')
+    const violation = world.firstOf('committed-entries-durable')
 
     expect(violation?.claim).toMatch(
       /^m2 drops its log from index \d+ on, but counts it as committed/,
@@ -142,8 +142,8 @@ describe('a sabotaged world breaks', () => {
   })
 
   test.each([
-    ['one-founder-per-token', ['m1 discovery.state-created', 'm2 cluster.founded']],
-    ['one-cluster-per-token', ['m1 cluster.founded', 'm2 cluster.founded']],
+    ['one-bootstrap-per-token', ['m1 discovery.state-created', 'm2 cluster.created']],
+    ['one-cluster-per-token', ['m1 cluster.created', 'm2 cluster.created']],
   ])('%s, where everybody may found', (name, causes) => {
     const everybody = (rules: WorldRules): WorldRules => ({
       ...rules,

@@ -23,7 +23,7 @@ test('two key spaces at one index are a violation, told once per member', () => 
 
   expect(violationsOf(appliedStateAgrees, run)).toEqual([
     {
-      invariant: 'applied-state-agrees',
+      invariant: 'state-machine-safety',
       claim: 'm1 and m2 have applied index 5, but their key spaces differ.',
       data: { machines: ['m1', 'm2'], index: 5 },
       at: 2,

@@ -5,7 +5,7 @@ import { heardOf } from './checker-events.ts'
 import { violationsOf } from './verdict.ts'
 
 const ended = (dueUs: number | null, clockUs: number): EtcdRoutine => ({
-  kind: 'store.lifetime-ended',
+  kind: 'store.ttl-elapsed',
   name: 'a',
   key: '/k',
   dueUs,

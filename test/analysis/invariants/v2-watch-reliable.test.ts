@@ -14,7 +14,7 @@ const changed = (index: number, key = '/k', action = 'set'): TraceEvent => {
 }
 
 const began = (asked: Partial<WatchBegan> = {}): EtcdRoutine => ({
-  kind: 'watch.began',
+  kind: 'v2watch.started',
   name,
   watch: 1,
   key: '/k',
@@ -27,7 +27,7 @@ const began = (asked: Partial<WatchBegan> = {}): EtcdRoutine => ({
 })
 
 const told = (...indexes: readonly number[]): EtcdRoutine => ({
-  kind: 'watch.told',
+  kind: 'v2watch.notified',
   name,
   told: indexes.map((index) => ({ watch: 1, index })),
 })
@@ -73,12 +73,12 @@ test.each([
       told(),
     ],
   ],
-  ['a renewal', [began(), { kind: 'store.renewed', name, index: 1 }, changed(1), told()]],
+  ['a renewal', [began(), { kind: 'store.ttl-refreshed', name, index: 1 }, changed(1), told()]],
   ['the past', [changed(1, '/x'), changed(2), changed(3), began({ watch: 0, answer: 2 })]],
-  ['a past that is forgotten', [{ kind: 'watch.refused', name, from: 1, index: 1001 }]],
+  ['a past that is forgotten', [{ kind: 'v2watch.rejected', name, from: 1, index: 1001 }]],
   [
     'a client that went away',
-    [began(), { kind: 'watch.ended', name, watch: 1 }, changed(1), told()],
+    [began(), { kind: 'v2watch.ended', name, watch: 1 }, changed(1), told()],
   ],
 ] as const)('nothing is wrong with %s', (_, events) => {
   expect(claimsOf(...events)).toEqual([])
@@ -110,7 +110,7 @@ test.each([
   ['made to wait for what is past', [changed(1), began()], 'from 1 on is not told of change 1'],
   [
     'refused what is remembered',
-    [{ kind: 'watch.refused', name, from: 2, index: 1001 }],
+    [{ kind: 'v2watch.rejected', name, from: 2, index: 1001 }],
     'changes from 2 on are refused at 1001',
   ],
 ] as const)('a client that is %s shows a violation', (_, events, claim) => {

@@ -9,11 +9,11 @@ const name = 'a'
 const put = (modRevision: number, key = 'k') => ({ key, modRevision, isDelete: false, lease: '0' })
 
 const changed = (revision: number, key = 'k'): KeysRoutine => {
-  return { kind: 'keys.changed', name, revision, changes: [put(revision, key)], ends: null }
+  return { kind: 'kv.changed', name, revision, changes: [put(revision, key)], ends: null }
 }
 
 const began = (asked: Partial<WatcherBegan> = {}): KeysRoutine => ({
-  kind: 'watcher.began',
+  kind: 'watcher.started',
   name,
   watcher: 1,
   key: 'k',
@@ -26,11 +26,11 @@ const began = (asked: Partial<WatcherBegan> = {}): KeysRoutine => ({
 })
 
 const told = (...revisions: readonly number[]): KeysRoutine => {
-  return { kind: 'watcher.told', name, watcher: 1, changes: revisions.map((one) => put(one)) }
+  return { kind: 'watcher.notified', name, watcher: 1, changes: revisions.map((one) => put(one)) }
 }
 
 const current = (revision: number, watcher: number | null = null): KeysRoutine => {
-  return { kind: 'watcher.current', name, watcher, revision }
+  return { kind: 'watcher.synced', name, watcher, revision }
 }
 
 const claimsOf = (...events: readonly KeysRoutine[]) => {

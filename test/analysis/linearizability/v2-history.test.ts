@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { checkLinearizability, clientHistory, Simulation, seconds } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
 
-test.each(['new-cluster', 'new-cluster-sized'])(
+test.each(['new-cluster', 'new-cluster-v2-discovery'])(
   'the discovery service of %s has a key space of its own',
   (name) => {
     const run = Simulation.start(loadScenario(`scenarios/${name}.yaml`))

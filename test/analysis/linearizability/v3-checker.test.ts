@@ -13,14 +13,14 @@ const chronicleOf = (name: string): readonly Recorded[] => [
 const retold = (chronicle: readonly Recorded[], from: string, to: string): readonly Recorded[] =>
   chronicle.map((recorded) => {
     const { event } = recorded
-    if (event.kind !== 'http.requested' && event.kind !== 'http.answered') return recorded
+    if (event.kind !== 'http.requested' && event.kind !== 'http.responded') return recorded
     return { ...recorded, event: { ...event, body: event.body.replace(from, to) } }
   })
 
 test.each([
   ['two-counters', 9],
   ['timed-out-and-stored', 2],
-  ['old-read', 3],
+  ['stale-read', 3],
   ['lease-lives-twice', 2],
   ['paused-lock-holder', 6],
 ])('one store could have answered all clients of %s', (name, operations) => {
@@ -28,7 +28,7 @@ test.each([
 })
 
 test('an old value is a violation where the client has not allowed it', () => {
-  const strict = retold(chronicleOf('old-read'), '"serializable":true', '"serializable":false')
+  const strict = retold(chronicleOf('stale-read'), '"serializable":true', '"serializable":false')
 
   expect(checkKeysLinearizability(strict)).toEqual({
     kind: 'violated',

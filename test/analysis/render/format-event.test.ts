@@ -81,8 +81,8 @@ test('each step of the timeline has its statement and what really happens', () =
 test('where the document has no numbers, events say which statement a step shows, each once', () => {
   const token = 't'
   const notes = explainSteps('CoreOS cluster discovery, "Existing Clusters"', [
-    { number: 1, events: [{ kind: 'discovery.refused', token, reason: 'no-peer-listed' }] },
-    { number: 2, events: [{ kind: 'discovery.refused', token, reason: 'no-peer-answers' }] },
+    { number: 1, events: [{ kind: 'discovery.failed', token, reason: 'no-peer-listed' }] },
+    { number: 2, events: [{ kind: 'discovery.failed', token, reason: 'no-peer-answers' }] },
     { number: 3, events: [{ kind: 'discovery.heartbeat-sent', token }] },
     { number: 4, events: [{ kind: 'discovery.heartbeat-sent', token }] },
   ])

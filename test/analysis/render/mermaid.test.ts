@@ -44,7 +44,7 @@ test('a long run is cut, and says so', () => {
   expect(lines.at(-1)).toBe('  Note over p0,p1: ... and 50 more: choose a part by --from and --to')
 })
 
-test.each(['leader-partition', 'stale-token-silent', 'invalid-cloud-config'])('%s', (name) => {
+test.each(['leader-partition', 'stale-token', 'invalid-cloud-config'])('%s', (name) => {
   const lines = mermaidOf(runScenario(loadScenario(`scenarios/${name}.yaml`)), {})
 
   expect(lines.filter((line) => !LINE.test(line))).toEqual([])

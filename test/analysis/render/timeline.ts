@@ -19,7 +19,7 @@ function asked(
 }
 
 function answered(exchange: ExchangeId, from: string, status: number, body = ''): TraceEvent {
-  return { kind: 'http.answered', exchange, from, status, headers: [], body }
+  return { kind: 'http.responded', exchange, from, status, headers: [], body }
 }
 
 /** The two or three requests of one machine's discovery, as real etcd 0.4.9 makes them. */
@@ -98,7 +98,7 @@ function boot(machine: string, at: number, process: number): readonly Told[] {
 export const TIMELINE = runOf(
   ...boot('m1', 0, 1),
   ...discovery('m1', ms(1204), 1),
-  [ms(1206), 'm1', { kind: 'cluster.founded', name: 'm1', lineage: 'm1@1206000', token: TOKEN }],
+  [ms(1206), 'm1', { kind: 'cluster.created', name: 'm1', lineage: 'm1@1206000', token: TOKEN }],
   [ms(1206), 'm1', { kind: 'raft.became-leader', name: 'm1', lineage: 'm1@1206000', term: 0 }],
   ...boot('m2', ms(4000), 2),
   ...discovery('m2', ms(5210), 2),
@@ -151,9 +151,9 @@ export const OPTIONS: WalkOptions = {
   summary: {
     endedAt: ms(12_000),
     checks: [
-      { name: 'one-leader-per-term', holds: true },
-      { name: 'logs-match', holds: true },
-      { name: 'one-founder-per-token', holds: false },
+      { name: 'election-safety', holds: true },
+      { name: 'log-matching', holds: true },
+      { name: 'one-bootstrap-per-token', holds: false },
       { name: 'one-cluster-per-token', holds: true },
     ],
     violations: [],
@@ -170,6 +170,6 @@ export const OPTIONS: WalkOptions = {
     fingerprint: '0123456789abcdef',
     failures: [],
     troubles: [],
-    next: ['etcdsim walk stale-token-silent', 'etcdsim walk new-cluster --explain --seed 42'],
+    next: ['etcdsim walk stale-token', 'etcdsim walk new-cluster --explain --seed 42'],
   },
 }

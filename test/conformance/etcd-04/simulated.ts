@@ -65,7 +65,7 @@ export class Gatherer implements WorldSink {
       case 'http.requested':
         this.requested(stamped.t, machine, event)
         return
-      case 'http.answered': {
+      case 'http.responded': {
         const exchange = this.open.get(event.exchange)
         if (exchange === undefined) return
         exchange.status = event.status
@@ -94,10 +94,10 @@ export class Gatherer implements WorldSink {
       case 'raft.became-candidate':
         this.campaigns.push({ machine, at: stamped.t })
         return
-      case 'client.called':
+      case 'client.requested':
         this.called.set(event.id, stamped.t)
         return
-      case 'client.answered':
+      case 'client.responded':
         this.answers.set(event.id, { ...event, at: stamped.t })
         return
       case 'client.failed':

@@ -76,7 +76,7 @@ export class Gatherer implements WorldSink {
       case 'http.requested':
         if (event.to === ENDPOINT) this.requested(atMs, machine, event)
         return
-      case 'http.answered':
+      case 'http.responded':
         this.answered(atMs, event)
         return
       case 'http.failed': {
@@ -91,10 +91,10 @@ export class Gatherer implements WorldSink {
       case 'journal.line':
         if (MEMBERS.has(event.source)) this.line(machine, atMs, event.text)
         return
-      case 'client.called':
+      case 'client.requested':
         this.called.set(event.id, atMs)
         return
-      case 'client.answered':
+      case 'client.responded':
         this.answers.set(event.id, { ...event, atMs })
         return
       case 'client.failed':
@@ -132,7 +132,7 @@ export class Gatherer implements WorldSink {
     this.open.set(id, exchange)
   }
 
-  private answered(atMs: number, event: Extract<TraceEvent, { kind: 'http.answered' }>): void {
+  private answered(atMs: number, event: Extract<TraceEvent, { kind: 'http.responded' }>): void {
     const exchange = this.open.get(event.exchange)
     if (exchange === undefined) return
     exchange.status = event.status

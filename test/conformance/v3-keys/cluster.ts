@@ -82,7 +82,7 @@ export class Cluster {
       const call = heard.get(event.id)
       if (call !== undefined) call.body += event.body
     })
-    run.on('client.answered', ({ event }) => {
+    run.on('client.responded', ({ event }) => {
       const call = heard.get(event.id)
       if (call !== undefined) call.end = 'whole'
     })

@@ -48,8 +48,8 @@ function change(what: MemberChange, list: readonly [number, string] = [200, LIST
   return { wire, told: lab.events.map(({ event }) => event), code: lab.exits[0]?.code }
 }
 
-const called = (method: string, url: string) => ({ kind: 'client.called', id: 'r1', method, url })
-const answered = (status: number) => ({ kind: 'client.answered', id: 'r1', status })
+const called = (method: string, url: string) => ({ kind: 'client.requested', id: 'r1', method, url })
+const answered = (status: number) => ({ kind: 'client.responded', id: 'r1', status })
 
 const M4 = { member: 'm4', hosts: ['10.10.10.4', '203.0.113.4'] }
 

@@ -50,9 +50,9 @@ function call(replies: readonly Reply[], fields: Partial<CurlFields> = {}, lab =
   return { lab, events: lab.events.map(({ event }) => event), exits: lab.exits }
 }
 
-const called = { kind: 'client.called', id: 'r1', method: 'GET', url: URL, body: '' }
+const called = { kind: 'client.requested', id: 'r1', method: 'GET', url: URL, body: '' }
 const answered = (status: number, body = '', headers: Headers = []) => ({
-  kind: 'client.answered',
+  kind: 'client.responded',
   id: 'r1',
   status,
   headers,

@@ -44,10 +44,10 @@ export function createService(
     const request = { method, url, headers: FORM, body, redirects: 0, timeoutUs }
     world.apply({ kind: 'request', id, via: 'operator', ...request })
     const answer = () =>
-      ear.events.find((event) => event.kind === 'client.answered' && event.id === id)
+      ear.events.find((event) => event.kind === 'client.responded' && event.id === id)
     world.runUntil(() => answer() !== undefined, { by: world.now + timeoutUs })
     const heard = answer()
-    if (heard?.kind !== 'client.answered') throw new Error(`no answer to ${method} ${url}`)
+    if (heard?.kind !== 'client.responded') throw new Error(`no answer to ${method} ${url}`)
     return heard
   }
   return { world, ask, events: ear.events }

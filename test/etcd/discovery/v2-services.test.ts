@@ -41,8 +41,8 @@ describe.each(SERVICES)('with %s', (_, service, url) => {
       const listed = JSON.parse(ask('GET', 'http://10.10.10.1:2379/v2/members').body)
 
       expect(listed.members.map(({ name }: { name: string }) => name).sort()).toEqual(['m1', 'm2'])
-      expect(events.filter(({ kind }) => kind === 'discovery.refused')).toEqual([
-        { kind: 'discovery.refused', token: TOKEN, reason: 'cluster-full' },
+      expect(events.filter(({ kind }) => kind === 'discovery.failed')).toEqual([
+        { kind: 'discovery.failed', token: TOKEN, reason: 'cluster-full' },
       ])
     },
   )

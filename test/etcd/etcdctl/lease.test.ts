@@ -13,14 +13,14 @@ function lease(run: Simulation, id: string, ...args: readonly string[]): void {
 function keepAlive(run: Simulation, ttl: number): readonly string[] {
   const printed: string[] = []
   let id = ''
-  run.on('etcdctl.ended', ({ event }) => {
+  run.on('etcdctl.exited', ({ event }) => {
     if (event.id === 'grant') [, id = ''] = event.output.split(' ')
     else printed.push(`${event.output.trim().split('\n').at(-1)} exit ${event.code}`)
   })
   lease(run, 'grant', 'grant', String(ttl))
   run.runUntil(run.now + seconds(1))
   let last = run.now
-  run.on('etcdctl.printed', ({ t, event }) => {
+  run.on('etcdctl.output', ({ t, event }) => {
     printed.push(`${((t - last) / 1_000_000).toFixed(1)} ${event.text.trim()}`.replace(id, 'ID'))
     last = t
   })
@@ -54,7 +54,7 @@ test('whoever never gets an answer gives up after three seconds', () => {
   run.apply({ kind: 'crash', machine: 'm1', disk: 'kept' })
   const before = run.now
   const codes: number[] = []
-  run.on('etcdctl.ended', ({ event }) => codes.push(event.code))
+  run.on('etcdctl.exited', ({ event }) => codes.push(event.code))
   lease(run, 'keep', 'keep-alive', '1234')
   run.runUntil(() => codes.length > 0)
 

@@ -13,7 +13,7 @@ test.each([
 ])('a command runs under a lock, which goes with it: %s', (command, exit, stdout, stderr) => {
   const run = startMembers(1)
   const printed: string[] = []
-  run.on('etcdctl.ended', ({ event }) => printed.push(`${event.code} ${event.output}`))
+  run.on('etcdctl.exited', ({ event }) => printed.push(`${event.code} ${event.output}`))
   const locked = ['lock', 'l', ...command.split(' ')]
   for (const [place, args] of [locked, ['get', 'l', '--prefix']].entries()) {
     const at = { via: 'operator', endpoints: ['10.0.0.1:2379'], input: '', limitUs: null }
@@ -36,7 +36,7 @@ function cutOff(...args: readonly string[]) {
     run.runUntil(run.now + seconds(1))
   }
   const ended: string[] = []
-  run.on('etcdctl.ended', ({ event }) => {
+  run.on('etcdctl.exited', ({ event }) => {
     ended.push(`${event.id} ${event.code} ${event.output.trimEnd().split('\n').at(-1)}`)
   })
   ask('holder', '10.0.0.1', 'lock', 'l')
@@ -74,7 +74,7 @@ test.each([['lock'], ['elect']])(
   (name) => {
     const run = startMembers(1)
     const ended: string[] = []
-    run.on('etcdctl.ended', ({ event }) => ended.push(`${event.code} ${event.output}`))
+    run.on('etcdctl.exited', ({ event }) => ended.push(`${event.code} ${event.output}`))
     const ask = (id: string, ...args: readonly string[]): void => {
       const at = { via: 'operator', endpoints: ['10.0.0.1:2379'], input: '', limitUs: null }
       run.apply({ kind: 'etcdctl', id, args, ...at })

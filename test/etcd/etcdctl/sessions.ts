@@ -85,7 +85,7 @@ export class Player {
 
   private startAgain(member: string): void {
     for (const { event } of this.run.chronicle) {
-      if (event.kind !== 'intervention.applied' || event.does.kind !== 'start') continue
+      if (event.kind !== 'action.applied' || event.does.kind !== 'start') continue
       if (event.does.machine !== member) continue
       this.run.apply(event.does)
       return
@@ -115,9 +115,9 @@ export class Player {
     const take = ({ event }: { event: { id: string; code: number; output: string } }): void => {
       if (event.id === id) end = event
     }
-    run.on('etcdctl.ended', take)
+    run.on('etcdctl.exited', take)
     run.runUntil(() => end !== undefined, { by: run.now + seconds(30) })
-    run.off('etcdctl.ended', take)
+    run.off('etcdctl.exited', take)
     if (isBeside(step)) return
     const { anyOrder = false } = step
     const { exit = 0, stdout = '', stderr = '' } = step.expect ?? {}
@@ -134,7 +134,7 @@ export class Player {
     if (id === undefined) return
     let said = ''
     for (const { event } of this.run.chronicle) {
-      if (event.kind === 'etcdctl.printed' && event.id === id) said += event.text
+      if (event.kind === 'etcdctl.output' && event.id === id) said += event.text
     }
     const from = this.heard.get(id) ?? 0
     this.heard.set(id, said.length)

@@ -23,7 +23,7 @@ test('who comes back to a cluster that was founded anew keeps what it had', () =
     expect: [
       { at: '49s', response: 'm1', status: 200 },
       { at: '49s', response: 'm2', status: 404 },
-      { by: '49s', violated: 'applied-state-agrees' },
+      { by: '49s', violated: 'state-machine-safety' },
     ],
     ends: '50s',
   })
@@ -43,7 +43,7 @@ test('two logs that differ where both count as committed are a breach, and cost 
       { at: '30s', do: start('m1', ALL) },
       { at: '40s', do: { resume: 'm3' } },
     ],
-    expect: [{ by: '50s', violated: 'committed-entries-stay' }],
+    expect: [{ by: '50s', violated: 'committed-entries-durable' }],
     ends: '50s',
   })
 

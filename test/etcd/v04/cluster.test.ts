@@ -199,7 +199,7 @@ test('a reinstalled machine with a new name is refused in three rounds, on every
   lab.wait(seconds(15))
 
   const warnings = lab.notes.journal('m3').filter((line) => line.includes('tries to join'))
-  const refusals = lab.notes.all('discovery.refused').map(({ event }) => event.reason)
+  const refusals = lab.notes.all('discovery.failed').map(({ event }) => event.reason)
   expect(new Set(warnings)).toEqual(
     new Set([
       'WARNING   | <m9> tries to join the cluster with existing URL http://10.10.10.2:4001',
@@ -248,7 +248,7 @@ test('silence founds nothing, unless the rule that says so is replaced', () => {
     lab.wait(seconds(20))
     return {
       founders: lab.notes
-        .all('cluster.founded')
+        .all('cluster.created')
         .map(({ machine }) => machine)
         .filter((machine) => machine !== 'discovery'),
       role: lab.member(3).role,

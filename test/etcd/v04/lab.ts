@@ -62,7 +62,7 @@ export class Notes implements WorldSink {
 
   /** Status, body and `X-` headers of the answer to a request; undefined when there was none. */
   answer(id: string): { status: number; body: string; indexes: readonly string[] } | undefined {
-    const event = this.all('client.answered').find((noted) => noted.event.id === id)?.event
+    const event = this.all('client.responded').find((noted) => noted.event.id === id)?.event
     if (event === undefined) return undefined
     const { status, body, headers } = event
     const indexes = headers.filter(([name]) => name.startsWith('X-')).map(([, value]) => value)

@@ -29,7 +29,7 @@ function headOf(method: Method, url: string) {
   const client = { via: 'm1', headers: [], body: '', redirects: 0, timeoutUs: seconds(1) }
   lab.does({ kind: 'request', id, method, url: `http://10.10.10.1:${url}`, ...client })
   lab.wait(seconds(1))
-  const answer = lab.notes.all('client.answered').find(({ event }) => event.id === id)?.event
+  const answer = lab.notes.all('client.responded').find(({ event }) => event.id === id)?.event
   const names = answer?.headers.map(([name]) => name) ?? []
   return [answer?.status, ...names.filter((name) => !/^(Date|Transfer-Encoding)$/.test(name))]
 }

@@ -13,7 +13,7 @@ test('of machines that start at the same time one founds; losers may be refused 
     lab.wait(seconds(12))
 
     const founders = lab.notes
-      .all('cluster.founded')
+      .all('cluster.created')
       .filter(({ machine }) => machine !== 'discovery')
     const lines = [1, 2, 3].flatMap((number) => lab.notes.journal(`m${number}`))
     expect(founders).toHaveLength(1)

@@ -158,15 +158,15 @@ describe('run', () => {
   test('--bug plants a bug, and the invariant tells', async () => {
     const { code, out } = await etcdsim(
       'run',
-      'stale-token-silent',
+      'stale-token',
       '--bug',
       'assume-dead-means-new',
     )
 
     expect(code).toBe(1)
-    expect(out).toContain('The invariant one-founder-per-token is broken')
+    expect(out).toContain('The invariant one-bootstrap-per-token is broken')
     expect(out).toContain(
-      'Repeat it: etcdsim run stale-token-silent --seed 1 --bug assume-dead-means-new',
+      'Repeat it: etcdsim run stale-token --seed 1 --bug assume-dead-means-new',
     )
   })
 
@@ -239,9 +239,9 @@ describe('trace', () => {
     const kinds = new Set(out.match(/"kind":"[^"]+"/g))
 
     expect([...kinds].sort()).toEqual([
-      '"kind":"cluster.founded"',
+      '"kind":"cluster.created"',
       '"kind":"cluster.join-accepted"',
-      '"kind":"cluster.lineage-learnt"',
+      '"kind":"cluster.id-learned"',
     ])
   })
 })

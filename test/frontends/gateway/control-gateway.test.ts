@@ -21,7 +21,7 @@ test('a real client and the control port share one world', async () => {
   }
 
   const waiting = async (): Promise<{ readonly answer: Promise<unknown> }> => {
-    const isIn = new Promise((resolve) => gateway.session.run.once('client.called', resolve))
+    const isIn = new Promise((resolve) => gateway.session.run.once('client.requested', resolve))
     const answer = look(`${key}?wait=true`)
     await isIn
     return { answer }

@@ -25,7 +25,7 @@ async function serve(options: Partial<ServeOptions> = {}): Promise<Serving> {
   base = ownAddresses()
   M1 = `http://${base}.11:2379`
   M2 = `http://${base}.12:2379`
-  serving = await serveScenario(loadScenario('scenarios/new-cluster-sized.yaml'), {
+  serving = await serveScenario(loadScenario('scenarios/new-cluster-v2-discovery.yaml'), {
     pace: { kind: 'manual' },
     base,
     control: 0,
@@ -141,7 +141,7 @@ test('what is no HTTP is refused in the words of the real servers', async () => 
 test('a port that is taken is told with a remedy, and nothing stays open', async () => {
   await serve()
 
-  const second = serveScenario(loadScenario('scenarios/new-cluster-sized.yaml'), {
+  const second = serveScenario(loadScenario('scenarios/new-cluster-v2-discovery.yaml'), {
     pace: { kind: 'manual' },
     base,
     control: 0,

@@ -12,13 +12,13 @@ import {
 const TOKEN = '506f6c1bc729377252232a0121247119'
 const GOES_ON = [
   'new-cluster',
-  'new-cluster-sized',
+  'new-cluster-v2-discovery',
   'stale-token-refused',
   'leader-partition',
   'own-discovery-service',
   'split-brain',
   'token-placeholder',
-  'two-regions-sized',
+  'two-regions-v2-discovery',
   'wrong-url-spelling',
 ]
 
@@ -57,7 +57,7 @@ function answerOf(run: Simulation, url: string) {
   })
   run.runUntil(run.now + 3_000_000)
   const [answer] = [...run.chronicle].flatMap(({ event }) =>
-    event.kind === 'client.answered' && event.id === url ? [event] : [],
+    event.kind === 'client.responded' && event.id === url ? [event] : [],
   )
   return { status: answer?.status, body: answer?.body ?? '' }
 }
@@ -121,7 +121,7 @@ describe('a relocated scenario', () => {
     expect(relocated(text)).toBe(changed)
   })
 
-  test.each(['new-cluster', 'new-cluster-sized'])(
+  test.each(['new-cluster', 'new-cluster-v2-discovery'])(
     'has a service in %s whose /new gives a URL that leads back to it',
     (name) => {
       const moved = relocate(loadScenario(`scenarios/${name}.yaml`))

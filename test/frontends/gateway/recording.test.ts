@@ -53,7 +53,7 @@ const FORM = ['Content-Type', 'application/x-www-form-urlencoded'] as const
 
 test.each([
   ['new-cluster', 4001],
-  ['new-cluster-sized', 2379],
+  ['new-cluster-v2-discovery', 2379],
 ])('a session of %s that is saved and run again has the same fingerprint', (name, port) => {
   const session = begin(name)
   const to = { host: '127.0.0.11', port }
@@ -86,7 +86,7 @@ test('a session that stopped in the middle of a moment is saved with all of that
   const session = begin('new-cluster')
   let isAnswered = false
   session.hear('read', ({ event }) => {
-    isAnswered ||= event.kind === 'client.answered'
+    isAnswered ||= event.kind === 'client.responded'
   })
   session.act(relay('read', {}))
   session.run.runUntil(() => isAnswered, { by: seconds(30) })

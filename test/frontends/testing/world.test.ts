@@ -77,7 +77,7 @@ describe('a failure leaves a story', () => {
 
     expect(await failure(broken)).toMatch(/^one-(cluster|founder)-per-token: /)
     const { verdict } = runScenario(loadScenario('.etcdsim/broken.yaml'))
-    expect(JSON.stringify(verdict)).toMatch(/The invariant one-founder-per-token is broken/)
+    expect(JSON.stringify(verdict)).toMatch(/The invariant one-bootstrap-per-token is broken/)
   })
 
   test('as a trace, when it needs programs that only the test has', async () => {
@@ -140,7 +140,7 @@ test('mistakes are told with a remedy', async () => {
   ).toMatchInlineSnapshot(`
     [
       "A cluster cannot have 0 members. Give a whole number from 1 to 9, such as 3, or a scenario of your own. [TESTING_BAD_SIZE]",
-      "No invariant is called "one-leader-per-trem". Did you mean "one-leader-per-term"? Use one of one-leader-per-term, logs-match, committed-entries-stay, one-founder-per-token, one-cluster-per-token, exactly-size-members, membership-agrees, applied-state-agrees, indexes-increase, ttl-never-early, watch-events-complete, revisions-increase, lease-never-early, lease-keys-together, watchers-hear-all. [TESTING_UNKNOWN_INVARIANT]",
+      "No invariant is called "one-leader-per-trem". Did you mean "election-safety"? Use one of election-safety, log-matching, committed-entries-durable, one-bootstrap-per-token, one-cluster-per-token, discovery-size-respected, membership-agrees, state-machine-safety, indexes-increase, ttl-never-early, v2-watch-reliable, revisions-increase, lease-never-early, lease-revoke-atomic, watch-reliable. [TESTING_UNKNOWN_INVARIANT]",
       "No machine is called "m2". Use one of m1. [TESTING_UNKNOWN_MACHINE]",
       "world.pass() lets time pass, while code runs on the machines. Use fetch and timers in the code, or await live() first. [TESTING_LIVE_CODE]",
     ]

@@ -43,7 +43,7 @@ function smallerByOne(story: Scenario): readonly Scenario[] {
 test.each([
   ['half-is-a-majority', '3'],
   ['watch-gap', '6'],
-  ['leases-end-with-leader', '9'],
+  ['lease-not-refreshed-on-promote', '9'],
 ])(
   'a storm that shows %s shrinks to eight decisions or less, of which none can be left out',
   (bug, seed) => {

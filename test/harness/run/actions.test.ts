@@ -37,7 +37,7 @@ describe('what is applied', () => {
     const run = begin(0)
     const seen: (string | undefined)[] = []
     const look = () => seen.push(run.machines()[0]?.power)
-    run.once('cluster.founded', () => {
+    run.once('cluster.created', () => {
       run.apply({ ...CRASH, machine: 'm1' })
       look()
     })
@@ -100,9 +100,9 @@ describe('a run becomes a story', () => {
 
     expect(messages).toMatchInlineSnapshot(`
       [
-        "SimError: This run cannot be told as a story: its chance "boot-time m2" was pinned. Repeat it by the same calls, or leave this out. [RUN_IS_NO_STORY]",
-        "SimError: This run cannot be told as a story: it has another seed since 10s. Repeat it by the same calls, or leave this out. [RUN_IS_NO_STORY]",
-        "SimError: This run cannot be told as a story: its steps are not kept (\`keepSteps\`). Repeat it by the same calls, or leave this out. [RUN_IS_NO_STORY]",
+        "SimError: This run cannot be told as a story: its chance "boot-time m2" was pinned. Repeat it by the same calls, or leave this out. [RUN_NOT_SERIALIZABLE]",
+        "SimError: This run cannot be told as a story: it has another seed since 10s. Repeat it by the same calls, or leave this out. [RUN_NOT_SERIALIZABLE]",
+        "SimError: This run cannot be told as a story: its steps are not kept (\`keepSteps\`). Repeat it by the same calls, or leave this out. [RUN_NOT_SERIALIZABLE]",
       ]
     `)
   })

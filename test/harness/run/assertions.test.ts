@@ -124,7 +124,7 @@ describe('whoever leads', () => {
   test('is found when the step happens, and has a name for later', () => {
     const run = runScenario(threeMachines({ steps, expect: [{ by: '11s', leader: 'any' }] }))
     const done = [...run.chronicle].flatMap(({ event }) =>
-      event.kind === 'intervention.applied' && event.does.kind !== 'boot' ? [event.does] : [],
+      event.kind === 'action.applied' && event.does.kind !== 'boot' ? [event.does] : [],
     )
 
     expect(run.verdict).toEqual({ kind: 'passed' })

@@ -70,7 +70,7 @@ test('a program of my own runs on a machine, and an invariant of my own holds it
   const own = { programs: [counter], invariants: [staysSmall] }
   const run = Simulation.start(bare, own)
   const answers: string[] = []
-  run.on('client.answered', ({ event }) => answers.push(event.body))
+  run.on('client.responded', ({ event }) => answers.push(event.body))
 
   run.apply(START)
   for (const id of ['a', 'b', 'c']) {

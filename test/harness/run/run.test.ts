@@ -71,11 +71,11 @@ describe('an expectation', () => {
       { by: '9s', journal: 'initial leader', on: 'm2' },
       'fails: no such line',
     ],
-    ['keeps an invariant', { always: 'one-leader-per-term' }, 'holds'],
+    ['keeps an invariant', { always: 'election-safety' }, 'holds'],
     [
       'waits for a violation in vain',
-      { by: '9s', violated: 'logs-match' },
-      'fails: logs-match was kept',
+      { by: '9s', violated: 'log-matching' },
+      'fails: log-matching was kept',
     ],
     ['never sees a candidate', { never: { event: { kind: 'raft.became-candidate' } } }, 'holds'],
     ['never sees what it sees', { never: { leader: 'm1' } }, 'fails: m1 led from 1.041s on'],
@@ -83,7 +83,7 @@ describe('an expectation', () => {
     ['does not hold all the time', { always: { leader: 'm1' } }, 'fails: nobody led at 0s'],
     [
       'counts events',
-      { at: '9s', event: { kind: 'cluster.founded', machine: 'm1' }, count: 1 },
+      { at: '9s', event: { kind: 'cluster.created', machine: 'm1' }, count: 1 },
       'holds',
     ],
     [
@@ -173,7 +173,7 @@ describe('a verdict', () => {
 
     expect(start).toThrow(SimError)
     expect(start).toThrowErrorMatchingInlineSnapshot(
-      `[SimError: No bug is called "assume-dead-mean-new". Did you mean "assume-dead-means-new"? Use one of vote-not-persisted, torn-vote-record, term-reset-on-restart, ack-before-fsync, single-node-early-ack, rejoin-empty-directory, local-leader-read, applied-index-ahead, old-terms-unanswered, watch-gap, discovery-over-admission, own-clock-expiry, short-log-elected, half-is-a-majority, assume-dead-means-new, read-without-index, leases-end-with-leader, watch-skips-past, compared-when-asked, entry-applied-twice, snapshot-without-leases, compaction-takes-latest, learner-counts, removed-member-counts, key-keeps-old-lease, two-changes-at-once. [BUG_UNKNOWN]]`,
+      `[SimError: No bug is called "assume-dead-mean-new". Did you mean "assume-dead-means-new"? Use one of vote-not-persisted, torn-vote-record, term-reset-on-restart, ack-before-fsync, single-node-early-ack, rejoin-empty-directory, local-leader-read, applied-index-ahead, stale-term-ignored, watch-gap, discovery-over-admission, ttl-uses-local-clock, short-log-elected, half-is-a-majority, assume-dead-means-new, read-without-index, lease-not-refreshed-on-promote, watch-skips-history, txn-compare-before-apply, entry-applied-twice, snapshot-without-leases, compaction-drops-latest, learner-counts, removed-member-counts, key-keeps-old-lease, two-changes-at-once. [BUG_UNKNOWN]]`,
     )
   })
 })
@@ -253,7 +253,7 @@ describe('a simulation', () => {
     expect(short?.fingerprint).toBe(whole?.fingerprint)
     expect(short?.registry).toEqual(whole?.registry)
     expect([short?.diagnoses, short?.story]).toEqual([null, null])
-    expect(() => [...(short?.chronicle ?? [])]).toThrow('CHRONICLE_NOT_KEPT')
+    expect(() => [...(short?.chronicle ?? [])]).toThrow('TRACE_NOT_RETAINED')
     expect(short?.verdict).toEqual({
       kind: 'failed',
       reasons: [
@@ -349,7 +349,7 @@ describe('a block step', () => {
   test('is told again when it comes again', () => {
     const steps = ['1s', '9s'].map((at) => ({ at, do: blocked }))
     const run = runScenario(scenario(input({ ends: '30s', steps })))
-    const barred = [...run.chronicle].filter(({ event }) => event.kind === 'dial.barred')
+    const barred = [...run.chronicle].filter(({ event }) => event.kind === 'dial.blocked')
 
     expect(barred.map(({ machine }) => machine)).toEqual(['m2', 'm2'])
   })

@@ -5,7 +5,7 @@ import { loadScenario, packagedScenarios } from '../../../src/node.ts'
 const way = LESSONS.flatMap(({ stories }) => stories)
 
 /** They are for people who serve a cluster, and for people who build etcd. */
-const BESIDE_THE_WAY = ['forgotten-vote', 'one-member']
+const BESIDE_THE_WAY = ['vote-lost-on-restart', 'one-member']
 
 test('the way leads through packaged stories, each once', () => {
   expect(way.filter((name) => !packagedScenarios().includes(name))).toEqual([])

@@ -101,7 +101,7 @@ test('a config drive has the address that the metadata service before it left be
     '1 Wrote file /etc/a-10.10.10.1 to filesystem',
     '1 Updated /etc/environment',
   ])
-  expect(notes.all('config.flawed')).toEqual([])
+  expect(notes.all('config.warning')).toEqual([])
 })
 
 test('a file is read beside the metadata service: its address comes with the second boot', () => {

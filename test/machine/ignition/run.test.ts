@@ -113,7 +113,7 @@ describe('a machine that Ignition sets up', () => {
 
     expect(fromJson.lines('etcd-wrapper')).toEqual(fromButane.lines('etcd-wrapper'))
     expect(fromJson.lines('etcd-wrapper')).toContain('--listen-peer-urls=http://10.0.0.7:2380')
-    expect(fromJson.notes.all('config.flawed')).toEqual([])
+    expect(fromJson.notes.all('config.warning')).toEqual([])
   })
 
   test('stops for JSON that Ignition refuses, and tells where', () => {

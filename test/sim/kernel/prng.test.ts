@@ -223,7 +223,7 @@ describe('pins', () => {
       expect(said).toBe(
         `The stream "latency m1->m2" is pinned to ${value}, but here it draws from 0 to 9. ` +
           'Pin "latency m1->m2" to a whole number from 0 to 9, for example 0. ' +
-          '[CHANCE_PIN_OUT_OF_RANGE]',
+          '[PRNG_STUB_OUT_OF_RANGE]',
       )
     }
   })
@@ -232,7 +232,7 @@ describe('pins', () => {
 describe('a seed', () => {
   test('that is empty is a mistake', () => {
     expect(codeOf(() => new Chance(''))).toBe(
-      'The seed is empty. Give any other text, for example seed: "1". [CHANCE_MISSING_SEED]',
+      'The seed is empty. Give any other text, for example seed: "1". [PRNG_MISSING_SEED]',
     )
   })
 })

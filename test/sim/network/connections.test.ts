@@ -237,7 +237,7 @@ test('a body of 10 MiB travels as one packet that nobody copies', () => {
   const fork = asking.world.fork(asking.tape)
   fork.runUntil(seconds(3))
 
-  expect(asking.count('client.answered')).toBe(1)
+  expect(asking.count('client.responded')).toBe(1)
   expect(asking.tape.bytes).toBe(body.length + 'ok'.length)
   // The engine lays the text out once, when it is first looked at.
   expect(process.memoryUsage().heapUsed - before).toBeLessThan(2 * body.length)

@@ -289,7 +289,7 @@ test('a fault ends at its time, also when quiet times are leapt over', () => {
     const world = World.create(IDLE_34, tape)
     world.plan(minutes(3), slow)
     world.runUntil(minutes(12), { isComplete })
-    const ends = tape.events.filter(({ event }) => event.kind === 'fault.ended')
+    const ends = tape.events.filter(({ event }) => event.kind === 'fault.healed')
     return { packets: tape.packets, history: [world.fingerprint, ends] }
   }
 

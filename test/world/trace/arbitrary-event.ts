@@ -66,7 +66,7 @@ const anyEvent: fc.Arbitrary<TraceEvent> = fc
   .constantFrom(...EVENT_KINDS)
   .chain((kind) => {
     const fields = [...(fieldsOf(kind) ?? [])].map(([field, type]) => {
-      const isRefusal = kind === 'discovery.refused' && field === 'reason'
+      const isRefusal = kind === 'discovery.failed' && field === 'reason'
       return [field, isRefusal ? refusals : fieldArbitrary(field, type)] as const
     })
     return fc.record(Object.fromEntries(fields)).map((payload) => ({ kind, ...payload }))

@@ -21,7 +21,7 @@ const HEADER: TraceHeader = {
 }
 const FOOTER = {
   fingerprint: 'abc',
-  verdicts: [{ name: 'logs-match', holds: true }],
+  verdicts: [{ name: 'log-matching', holds: true }],
   end: { kind: 'time-reached', at: 7 },
 }
 
@@ -56,7 +56,7 @@ test('a run comes back from its file as it was written', () => {
 const RUN = runOf(
   [1, 'm1', { kind: 'machine.powered-on', boot: 1, machineId: 'a' }],
   [2, 'm1', { kind: 'unit.started', unit: 'etcd.service', process: 4 }],
-  [2, null, { kind: 'intervention.applied', does: { kind: 'heal' } }],
+  [2, null, { kind: 'action.applied', does: { kind: 'heal' } }],
 )
 
 test('one event is one line: its place first, then its payload', () => {
@@ -64,8 +64,8 @@ test('one event is one line: its place first, then its payload', () => {
     '{"kind":"etcdsim-trace","schema":1,"version":"0.1.0","seed":"1","scenario":{"title":"A scenario","steps":[1,null,true]}}',
     '{"seq":1,"t":1,"machine":"m1","kind":"machine.powered-on","cause":0,"boot":1,"machineId":"a"}',
     '{"seq":2,"t":2,"machine":"m1","kind":"unit.started","cause":1,"unit":"etcd.service","process":4}',
-    '{"seq":3,"t":2,"machine":null,"kind":"intervention.applied","cause":2,"does":{"kind":"heal"}}',
-    '{"kind":"end","events":3,"fingerprint":"abc","history":"7102b9b8183fb128","verdicts":[{"name":"logs-match","holds":true}],"end":{"kind":"time-reached","at":7}}',
+    '{"seq":3,"t":2,"machine":null,"kind":"action.applied","cause":2,"does":{"kind":"heal"}}',
+    '{"kind":"end","events":3,"fingerprint":"abc","history":"7102b9b8183fb128","verdicts":[{"name":"log-matching","holds":true}],"end":{"kind":"time-reached","at":7}}',
   ])
 })
 

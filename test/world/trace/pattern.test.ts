@@ -4,7 +4,7 @@ import { runOf } from './run-builder.ts'
 
 const [listed, booted] = runOf(
   [5, 'm2', { kind: 'discovery.peers-listed', token: 't0', peers: ['10.10.10.1:7001'] }],
-  [6, null, { kind: 'intervention.applied', does: { kind: 'boot', machine: 'm1' } }],
+  [6, null, { kind: 'action.applied', does: { kind: 'boot', machine: 'm1' } }],
 )
 
 function isFound(pattern: EventPattern): boolean {
@@ -20,7 +20,7 @@ test('a pattern matches when every given field agrees', () => {
       { kind: 'discovery.peers-listed', peers: { contains: '10.10.10.1:7001' } },
       { kind: 'discovery.peers-listed', token: { contains: 't' } },
       { kind: 'discovery.peers-listed', token: { matches: '^t[0-9]$' } },
-      { kind: 'intervention.applied', machine: null, 'does.kind': 'boot' },
+      { kind: 'action.applied', machine: null, 'does.kind': 'boot' },
     ].map(isFound),
   ).toEqual([true, true, true, true, true, true, true])
 })
@@ -52,7 +52,7 @@ test('a pattern does not match when one field disagrees or is unknown', () => {
       { kind: 'discovery.peers-listed', token: { matches: '(' } },
       { kind: 'discovery.peers-listed', token: 0 },
       { kind: 'discovery.peers-listed', name: 'm2' },
-      { kind: 'intervention.applied', 'does.kind.length': 4 },
+      { kind: 'action.applied', 'does.kind.length': 4 },
     ].map(isFound),
   ).toEqual([false, false, false, false, false, false, false, false])
 })

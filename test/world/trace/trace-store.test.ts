@@ -74,9 +74,9 @@ test('a full chunk gives back events with all that their fields hold', () => {
   const does = { kind: 'partition', groups: [['m1', 'm2'], ['m3']] } as const
   const events: readonly Recorded['event'][] = [
     { kind: 'client.head', id: 'w', status: 200, headers },
-    { kind: 'client.answered', id: 'w', status: 200, headers, body: 'b' },
+    { kind: 'client.responded', id: 'w', status: 200, headers, body: 'b' },
     { kind: 'client.head', id: 'w', status: 200, headers: [] },
-    { kind: 'intervention.applied', does },
+    { kind: 'action.applied', does },
     { kind: 'unit.exited', unit: 'etcd', code: null, signal: 'SIGKILL', restartInUs: 2 ** 40 },
     { kind: 'raft.applied', name: 'n', lineage: 'l', index: 1, term: 2, digest: -5, store: 7 },
   ]
@@ -112,7 +112,7 @@ test('whatever is told is read back, at once and later, also when forks were mad
 test('a chronicle that keeps its last events refuses whoever needs others', () => {
   const chronicle = chronicleOf(10_000, 2000)
   const { first } = chronicle
-  const refusal = 'CHRONICLE_NOT_KEPT'
+  const refusal = 'TRACE_NOT_RETAINED'
 
   expect(10_000 - first).toBeGreaterThanOrEqual(1999)
   expect(10_000 - first).toBeLessThan(4000)

@@ -22,7 +22,7 @@ export function blockedPeers(events: readonly Recorded[]): readonly BlockedPeer[
     for (const address of peerAddressesIn(event)) {
       if (!givenOut.has(address)) givenOut.set(address, seq)
     }
-    if (event.kind !== 'dial.barred' || machine === null) continue
+    if (event.kind !== 'dial.blocked' || machine === null) continue
     const since = givenOut.get(event.address)
     if (since === undefined) continue
     const { to: owner, why } = event

@@ -279,8 +279,8 @@ const learn = (builder: FactsBuilder, event: OfCluster, { machine }: MachineFact
 const HANDLERS: { readonly [K in TraceEvent['kind']]?: Handler<K> } = {
   ...observeClient,
   ...observeCommand,
-  'intervention.applied': (builder, { does }, origin) => intervene(builder, does, origin),
-  'fault.ended': (builder, { does }, { at }) => {
+  'action.applied': (builder, { does }, origin) => intervene(builder, does, origin),
+  'fault.healed': (builder, { does }, { at }) => {
     builder.touchedAt = at
     const text = JSON.stringify(does)
     const place = builder.faults.findIndex((fault) => JSON.stringify(fault.does) === text)
@@ -293,7 +293,7 @@ const HANDLERS: { readonly [K in TraceEvent['kind']]?: Handler<K> } = {
   'link.dropping': (builder, { from, to, reason }, { at, seq }) => {
     if (reason === 'cut') builder.cut.set(`${from}>${to}`, { at, seq })
   },
-  'dial.barred': (builder, { address, why }, { at, seq, machine }) => {
+  'dial.blocked': (builder, { address, why }, { at, seq, machine }) => {
     const known = builder.barred.get(machine) ?? new Map()
     if (!known.has(address))
       builder.barred.set(machine, new Map([...known, [address, { at, seq, why }]]))
@@ -316,7 +316,7 @@ const HANDLERS: { readonly [K in TraceEvent['kind']]?: Handler<K> } = {
   'clock.skewed': (builder, { byUs }, { at, seq, machine }) => {
     builder.skews.set(machine, { at, seq, byUs: (builder.skews.get(machine)?.byUs ?? 0) + byUs })
   },
-  'config.flawed': (builder, flaw, origin) => void builder.flaws.push({ ...flaw, ...origin }),
+  'config.warning': (builder, flaw, origin) => void builder.flaws.push({ ...flaw, ...origin }),
   'config.applied': (builder, { format, units }, { at, seq, machine }) => {
     if (format !== 'none') builder.unprepared.delete(machine)
     if (units.some((unit) => unit.startsWith('etcd'))) builder.wanted.set(machine, { at, seq })
@@ -338,16 +338,16 @@ const HANDLERS: { readonly [K in TraceEvent['kind']]?: Handler<K> } = {
     const own = memberOn(builder, machine, name)
     if (own !== undefined) own.serving ??= at
   },
-  'standby.began': (builder, { name }, { at, machine }) => {
+  'standby.started': (builder, { name }, { at, machine }) => {
     const own = memberOn(builder, machine, name)
     if (own !== undefined) own.serving ??= at
   },
-  'discovery.refused': (builder, { reason }, { at, machine }) => {
+  'discovery.failed': (builder, { reason }, { at, machine }) => {
     const own = builder.running.get(machine)?.at(-1)
     // It stands by, or goes on as a proxy.
     if (reason === 'cluster-full' && own !== undefined) own.serving ??= at
   },
-  'cluster.founded': (builder, { lineage, name }, origin) => {
+  'cluster.created': (builder, { lineage, name }, origin) => {
     const own = join(builder, lineage, origin, name)
     if (own !== null) own.founded = true
   },
@@ -355,7 +355,7 @@ const HANDLERS: { readonly [K in TraceEvent['kind']]?: Handler<K> } = {
     const own = join(builder, lineage, origin, name)
     if (own !== null) Object.assign(own, { id, founded: true })
   },
-  'cluster.lineage-learnt': (builder, { lineage, name }, origin) =>
+  'cluster.id-learned': (builder, { lineage, name }, origin) =>
     void join(builder, lineage, origin, name),
   'member.added': (builder, { name, member, peerUrl }, { at, seq, machine }) => {
     const own = memberOn(builder, machine, name)

@@ -75,7 +75,7 @@ export function refusedAttempts(events: readonly Recorded[]): readonly RefusedAt
     if (machine === null) continue
     lookAtCluster(tracker, machine, recorded)
     const attempt = lookAtAttempt(tracker, machine, recorded)
-    if (event.kind !== 'discovery.refused' || attempt === undefined) continue
+    if (event.kind !== 'discovery.failed' || attempt === undefined) continue
     refused.push(judge(tracker, { machine, attempt, reason: event.reason }))
     tracker.attempts.delete(machine)
   }
@@ -89,7 +89,7 @@ function lookAtWire(tracker: AttemptTracker, { event }: Recorded): void {
         tracker.creating.set(event.exchange, event.path)
       }
       return
-    case 'http.answered':
+    case 'http.responded':
       tracker.creating.delete(event.exchange)
       return
     case 'http.failed': {
@@ -109,13 +109,13 @@ function lookAtCluster(tracker: AttemptTracker, machine: string, { event }: Reco
     case 'discovery.state-created':
       if (!tracker.founders.has(event.token)) tracker.founders.set(event.token, machine)
       return
-    case 'cluster.founded':
+    case 'cluster.created':
     case 'cluster.join-accepted':
-    case 'cluster.lineage-learnt':
+    case 'cluster.id-learned':
       tracker.alive.add(machine)
       if (event.token === null) return
       noteMember(tracker, event.token, machine)
-      if (event.kind === 'cluster.founded' && !tracker.founders.has(event.token)) {
+      if (event.kind === 'cluster.created' && !tracker.founders.has(event.token)) {
         tracker.founders.set(event.token, machine)
       }
       return
@@ -158,7 +158,7 @@ function lookAtAttempt(
     case 'cluster.join-failed':
       attempt?.evidence.push(seq)
       return attempt
-    case 'discovery.refused': {
+    case 'discovery.failed': {
       const refused = attempt ?? { token: event.token, evidence: [], peers: [] }
       refused.evidence.push(seq)
       return refused

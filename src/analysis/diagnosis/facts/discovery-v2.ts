@@ -35,7 +35,7 @@ export function v2Refusals(events: readonly Recorded[]): readonly V2Refusal[] {
       alive.add(machine)
       founders.push({ machine, token: event.token, seq })
     }
-    if (event.kind !== 'discovery.refused' || machinesOf04.has(machine)) continue
+    if (event.kind !== 'discovery.failed' || machinesOf04.has(machine)) continue
     const { token, reason } = event
     const own = founders.filter((founder) => founder.token === token)
     found.push({

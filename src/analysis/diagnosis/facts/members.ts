@@ -70,7 +70,7 @@ export function involvedMachines(
   evidence: readonly number[],
 ): readonly string[] {
   const others = events.flatMap(({ seq, machine: own, event }) => {
-    const isCaller = event.kind === 'dial.barred' && event.to === machine
+    const isCaller = event.kind === 'dial.blocked' && event.to === machine
     return own !== null && (isCaller || evidence.includes(seq)) ? [own] : []
   })
   return [machine, ...others]

@@ -5,17 +5,17 @@ import type { ClientRequest } from './facts.ts'
 
 /** What clients ask and get, as far as it tells of trouble. What trials of cures ask does not. */
 export const observeClient: {
-  readonly 'client.called': Handler<'client.called'>
-  readonly 'client.answered': Handler<'client.answered'>
+  readonly 'client.requested': Handler<'client.requested'>
+  readonly 'client.responded': Handler<'client.responded'>
   readonly 'client.failed': Handler<'client.failed'>
   readonly 'store.expired': Handler<'store.expired'>
 } = {
-  'client.called': (builder, { id, method, url, body: sent }, { at, seq, machine: via }) => {
+  'client.requested': (builder, { id, method, url, body: sent }, { at, seq, machine: via }) => {
     if (id.startsWith('cure:')) return
     const open = { status: null, failure: null, body: '' }
     builder.pending.set(id, { at, seq, id, via, method, url, sent, ...open })
   },
-  'client.answered': (builder, { id, status, body }, { at, seq }) => {
+  'client.responded': (builder, { id, status, body }, { at, seq }) => {
     const asked = builder.pending.get(id)
     if (asked === undefined) return
     builder.pending.delete(id)

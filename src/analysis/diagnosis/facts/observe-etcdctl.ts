@@ -28,8 +28,8 @@ const peerUrlIn = ({ args }: FailedCommand): string =>
   args.find((arg) => arg.startsWith('--peer-urls='))?.slice('--peer-urls='.length) ?? ''
 
 /** What becomes of commands of etcdctl, as far as it tells of trouble. */
-export const observeCommand: { readonly 'etcdctl.ended': Handler<'etcdctl.ended'> } = {
-  'etcdctl.ended': (builder, { id, code, output }, { at, seq }) => {
+export const observeCommand: { readonly 'etcdctl.exited': Handler<'etcdctl.exited'> } = {
+  'etcdctl.exited': (builder, { id, code, output }, { at, seq }) => {
     const typed = builder.typed.get(id)
     if (typed === undefined) return
     builder.typed.delete(id)

@@ -15,7 +15,7 @@ export interface Missing extends Fact {
     | 'off'
     | 'stopped'
     | 'paused'
-    | 'cut-off'
+    | 'partitioned'
     /** Nobody finds it at the address on the list. */
     | 'moved'
     | 'disk-lost'
@@ -114,5 +114,5 @@ function missingOf(facts: RunFacts, lineage: string, listed: Listed): Missing {
   if (was.end !== null) return because('stopped', was.end)
   const faults = [...cut].filter(([pair]) => pair.split('>').includes(was.machine))
   const first = faults.map(([, fact]) => fact).sort((a, b) => a.at - b.at)[0]
-  return first === undefined ? because('moved', was) : because('cut-off', first)
+  return first === undefined ? because('moved', was) : because('partitioned', first)
 }

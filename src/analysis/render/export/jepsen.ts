@@ -21,23 +21,23 @@ export function* renderJepsen(events: Iterable<Recorded>): Generator<string> {
     return line
   }
   for (const { t, event } of events) {
-    if (event.kind === 'intervention.applied') {
+    if (event.kind === 'action.applied') {
       const { kind } = event.does
       if (kind === 'request' || kind === 'find') continue
       const value = JSON.stringify(sayIntervention(event.does))
       yield entry(t, ':nemesis', `:type :info, :f :${kind}, :value ${value}`)
-    } else if (event.kind === 'client.called') {
+    } else if (event.kind === 'client.requested') {
       const call = keyCallOf(event)?.register
       if (call === undefined || others.has(call.key)) continue
       const process = free.shift() ?? processes++
       open.set(event.id, { call, process })
       yield entry(t, `${process}`, sayEntry('invoke', call, call.value))
-    } else if (event.kind === 'client.answered' || event.kind === 'client.failed') {
+    } else if (event.kind === 'client.responded' || event.kind === 'client.failed') {
       const begun = open.get(event.id)
       if (begun === undefined) continue
       open.delete(event.id)
       const { call, process } = begun
-      const { type, value } = event.kind === 'client.answered' ? outcomeOf(call, event) : UNKNOWN
+      const { type, value } = event.kind === 'client.responded' ? outcomeOf(call, event) : UNKNOWN
       if (type !== 'info') free.push(process)
       yield entry(t, `${process}`, sayEntry(type, call, value ?? call.value))
     }
@@ -85,7 +85,7 @@ function keysOutcome(f: RegisterCall['f'], status: number, body: string): Outcom
 function noRegisters(events: Iterable<Recorded>): ReadonlySet<string> {
   const keys = new Set<string>()
   for (const { event } of events) {
-    if (event.kind !== 'client.called') continue
+    if (event.kind !== 'client.requested') continue
     const call = keyCallOf(event)
     if (call !== undefined && call.register === undefined) keys.add(call.key)
   }

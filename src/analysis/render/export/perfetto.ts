@@ -46,11 +46,11 @@ export function renderPerfetto(events: Iterable<Recorded>, endedAt: number): str
       entries.push({ ph: 'C', name: 'term', pid, tid: 0, ts, args: { term: event.term } })
     } else if (event.kind === 'raft.applied') {
       entries.push({ ph: 'C', name: 'applied', pid, tid: 0, ts, args: { index: event.index } })
-    } else if (event.kind === 'client.called') {
+    } else if (event.kind === 'client.requested') {
       const name = `${event.method} ${event.url}`
       entries.push({ ph: 'b', cat: 'client', id: event.id, name, pid, tid: EVENTS, ts })
-    } else if (event.kind === 'client.answered' || event.kind === 'client.failed') {
-      const what = event.kind === 'client.answered' ? `${event.status}` : event.failure
+    } else if (event.kind === 'client.responded' || event.kind === 'client.failed') {
+      const what = event.kind === 'client.responded' ? `${event.status}` : event.failure
       const args = { answer: what }
       entries.push({
         ph: 'e',

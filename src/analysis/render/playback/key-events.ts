@@ -41,7 +41,7 @@ export function turnsOf(
   for (const recorded of events) {
     const { seq, t, machine, event } = recorded
     if (machine !== null && !machines.has(machine)) continue
-    if (event.kind === 'intervention.applied' && event.does.kind !== 'request') telling.told.clear()
+    if (event.kind === 'action.applied' && event.does.kind !== 'request') telling.told.clear()
     if (machine !== null && 'name' in event) telling.hosts.set(event.name, machine)
     if (machine !== null && event.kind === 'cluster.bootstrapped') {
       telling.hosts.set(event.id, machine)
@@ -72,7 +72,7 @@ function roleIn({ kind }: Recorded['event']): Pick<Turn, 'role'> {
 const isStepOnly = (event: Recorded['event']): boolean =>
   event.kind.startsWith('raft.') ||
   event.kind.startsWith('client.') ||
-  (event.kind === 'intervention.applied' && event.does.kind === 'skew')
+  (event.kind === 'action.applied' && event.does.kind === 'skew')
 
 /** What elections are decided by, vote by vote. */
 function sayCause({ hosts }: Telling, { machine, event }: Recorded): string | undefined {
@@ -86,8 +86,8 @@ function sayCause({ hosts }: Telling, { machine, event }: Recorded): string | un
 
 function sayTurn(telling: Telling, recorded: Recorded): string | undefined {
   const { machine, event } = recorded
-  if (event.kind === 'intervention.applied') return sayDeed(telling, event.does)
-  if (event.kind === 'fault.ended') return sentence(sayFaultEnd(event.does))
+  if (event.kind === 'action.applied') return sayDeed(telling, event.does)
+  if (event.kind === 'fault.healed') return sentence(sayFaultEnd(event.does))
   if (machine === null) return undefined
   const asked = telling.asks.get(machine)
   switch (event.kind) {
@@ -124,21 +124,21 @@ function sayMembership(
       return `The etcd of ${machine} ends: ${sayExit(event)}.`
     case 'config.rejected':
       return `The configuration of ${machine} is refused${sayPlace(event)}.`
-    case 'discovery.refused':
+    case 'discovery.failed':
       if (event.reason === 'no-peer-listed') {
         return `The list says "started", but has no other address. The token is dead, and ${machine} is not let in.`
       }
       return `${machine} is not let in: ${sayRefusal(event.reason)}.`
-    case 'cluster.founded':
+    case 'cluster.created':
       return `${machine} starts a cluster.`
     case 'cluster.join-accepted':
       return `${machine} is let in.`
-    case 'standby.began':
+    case 'standby.started':
       return `${machine} stands by: there is no free place.`
-    case 'client.called':
+    case 'client.requested':
       telling.calls.set(event.id, callOf(event))
       return undefined
-    case 'client.answered': {
+    case 'client.responded': {
       const call = telling.calls.get(event.id)
       return call && `Through ${machine}, a client ${sayAnswered(call, event)}.`
     }
@@ -158,7 +158,7 @@ function sayPlace({ line, message }: ConfigRejected): string {
   return ` at line ${line}${isFromZero ? `, which its journal calls ${line - 1}` : ''}`
 }
 
-type Deed = Extract<Recorded['event'], { readonly kind: 'intervention.applied' }>['does']
+type Deed = Extract<Recorded['event'], { readonly kind: 'action.applied' }>['does']
 
 function sayDeed(telling: Telling, does: Deed): string | undefined {
   if (does.kind === 'stop' || does.kind === 'crash') telling.asks.delete(does.machine)

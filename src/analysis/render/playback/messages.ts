@@ -66,15 +66,15 @@ export class TalkTeller {
         this.asked.set(event.exchange, event)
         if (topicOf(event) === 'peer-question') return undefined
         return talk(machine, event.to, sayAsked(event))
-      case 'http.answered': {
+      case 'http.responded': {
         const asked = this.asked.get(event.exchange)
         if (asked === undefined || topicOf(asked) === 'peer-question') return undefined
         return talk(event.from, machine, sayAnswer(asked, event), { question: sayAsked(asked) })
       }
       case 'http.failed':
         return talk(machine, event.to, [sayFailure(event.failure)], { isLost: true })
-      case 'client.called':
-      case 'client.answered':
+      case 'client.requested':
+      case 'client.responded':
       case 'client.failed':
         return this.client(machine, event)
       // Calls between Raft peers are in no chronicle: what they led to tells who must have spoken.
@@ -98,7 +98,7 @@ export class TalkTeller {
 
   /** What a client on the machine itself asks it: calls of other hosts are exchanges of the network. */
   private client(machine: string, event: ClientEvent): Said | undefined {
-    if (event.kind === 'client.called') {
+    if (event.kind === 'client.requested') {
       if (this.names.get(hostOf(event.url)) !== machine) return undefined
       const call = callOf(event)
       this.calls.set(event.id, call)
@@ -110,7 +110,7 @@ export class TalkTeller {
     if (event.kind === 'client.failed') {
       return talk(machine, CLIENT, [sayFailure(event.failure)], { question, isLost: true })
     }
-    if (event.kind !== 'client.answered') return undefined
+    if (event.kind !== 'client.responded') return undefined
     return talk(machine, CLIENT, [withoutDeed(call, event)], { question })
   }
 }

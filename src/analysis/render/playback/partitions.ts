@@ -11,18 +11,18 @@ export interface Cut {
 }
 
 type Event = Recorded['event']
-type Deed = Extract<Event, { readonly kind: 'intervention.applied' | 'fault.ended' }>['does']
+type Deed = Extract<Event, { readonly kind: 'action.applied' | 'fault.healed' }>['does']
 
 /** The cuts in force after an event; the very same list when it is about none. */
 export function cutsAfter(cuts: readonly Cut[], event: Event): readonly Cut[] {
-  if (event.kind !== 'intervention.applied' && event.kind !== 'fault.ended') return cuts
+  if (event.kind !== 'action.applied' && event.kind !== 'fault.healed') return cuts
   const { does } = event
   if (does.kind === 'heal' && cuts.length > 0) {
     return does.id === undefined ? [] : cuts.filter(({ id }) => id !== does.id)
   }
   const cut = cutOf(does)
   if (cut === undefined) return cuts
-  if (event.kind === 'intervention.applied') return [...cuts, cut]
+  if (event.kind === 'action.applied') return [...cuts, cut]
   const over = cuts.findIndex((one) => JSON.stringify(one) === JSON.stringify(cut))
   return cuts.filter((_, position) => position !== over)
 }

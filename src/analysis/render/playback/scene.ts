@@ -89,9 +89,9 @@ export class Director {
         return same(now, { mark: 'off', word: 'stands still', term: null })
       case 'machine.resumed':
         return this.paused.get(machine) ?? now
-      case 'etcdctl.began':
-      case 'etcdctl.printed':
-      case 'etcdctl.ended':
+      case 'etcdctl.started':
+      case 'etcdctl.output':
+      case 'etcdctl.exited':
         return same(now, this.claimed(now, event))
       default:
         return same(now, actorAfter(now, event))
@@ -100,12 +100,12 @@ export class Director {
 
   /** A client that wants or has something as long as its command runs. */
   private claimed(now: Actor, event: EtcdctlEvent): Actor {
-    const begun = event.kind === 'etcdctl.began' ? CLAIMS.get(event.args[0] ?? '') : undefined
+    const begun = event.kind === 'etcdctl.started' ? CLAIMS.get(event.args[0] ?? '') : undefined
     if (begun !== undefined) this.claims.set(event.id, begun)
     const claim = this.claims.get(event.id)
     if (claim === undefined || now.mark !== 'runs') return now
     const [wants, has] = claim
-    if (event.kind === 'etcdctl.ended') return { ...now, word: CLIENT }
+    if (event.kind === 'etcdctl.exited') return { ...now, word: CLIENT }
     return { ...now, word: begun === undefined ? has : wants }
   }
 }
@@ -138,7 +138,7 @@ function actorAfter(now: Actor, event: Recorded['event']): Actor {
       return event.program === 'etcdctl' && /^(off|boots)$/.test(now.word) ? runs(CLIENT) : now
     case 'process.exited':
       return isEtcd(event.program) ? off('etcd ended') : now
-    case 'discovery.refused':
+    case 'discovery.failed':
       return runs(sayRefusal(event.reason))
     case 'http.requested':
       return now.word === 'starts' && event.to.startsWith('discovery')
@@ -147,7 +147,7 @@ function actorAfter(now: Actor, event: Recorded['event']): Actor {
     case 'journal.line':
       // No event tells when a machine of 3.4 becomes a proxy: only its journal does.
       return now.mark === 'runs' && event.text.includes('this proxy supports') ? runs('proxy') : now
-    case 'standby.began':
+    case 'standby.started':
       return runs('standby')
     case 'raft.became-follower':
       return { mark: 'follower', word: 'follower', term: event.term }

@@ -51,20 +51,20 @@ export function breachesOf(
 
 /** What is wrong, by rule. */
 const SHORT: Readonly<Record<string, string>> = {
-  'logs-match': 'two logs that differ',
-  'committed-entries-stay': 'a stored entry is gone',
-  'one-founder-per-token': 'two founders under one token',
+  'log-matching': 'two logs that differ',
+  'committed-entries-durable': 'a stored entry is gone',
+  'one-bootstrap-per-token': 'two founders under one token',
   'one-cluster-per-token': 'two clusters under one token',
-  'exactly-size-members': 'not as many members as wanted',
+  'discovery-size-respected': 'not as many members as wanted',
   'membership-agrees': 'members know different members',
-  'applied-state-agrees': 'two members with different data',
+  'state-machine-safety': 'two members with different data',
   'indexes-increase': 'an index goes back',
   'ttl-never-early': 'a key ends too early',
-  'watch-events-complete': 'a watch misses a change',
+  'v2-watch-reliable': 'a watch misses a change',
 }
 
 function shorten(rule: string, shown: readonly Recorded[]): string {
-  if (rule === 'one-leader-per-term') {
+  if (rule === 'election-safety') {
     const led = shown.flatMap(({ event }) => (event.kind === 'raft.became-leader' ? [event] : []))
     return `two leaders in term ${led.at(-1)?.term ?? ''}`.trim()
   }

@@ -113,7 +113,7 @@ function rowOf(telling: Telling, recorded: Recorded): WalkRow | undefined {
   const { t, event } = recorded
   switch (event.kind) {
     case 'http.requested':
-    case 'http.answered':
+    case 'http.responded':
     case 'http.failed':
       return arrowOf(telling, recorded)
     case 'discovery.registered':
@@ -121,21 +121,21 @@ function rowOf(telling: Telling, recorded: Recorded): WalkRow | undefined {
       return undefined
     case 'member.removed':
       return removalRow(telling, recorded, event.member)
-    case 'client.called': {
+    case 'client.requested': {
       if (telling.calls.has(event.id)) return undefined
       const call = callOf({ ...event, url: withNames(telling, event.url) })
       telling.calls.set(event.id, call)
       if (!telling.slow.has(event.id)) return undefined
       return clientMark(recorded, { text: sayWaiting(call), isFault: false })
     }
-    case 'client.answered':
+    case 'client.responded':
     case 'client.failed':
       return unlessTold(telling, event.id, clientRow(telling, recorded))
-    case 'etcdctl.began':
-    case 'etcdctl.printed':
-    case 'etcdctl.ended':
+    case 'etcdctl.started':
+    case 'etcdctl.output':
+    case 'etcdctl.exited':
       return commandRow(telling, recorded, event)
-    case 'intervention.applied':
+    case 'action.applied':
       if (event.does.kind === 'member') {
         const { kind, member } = event.does.change
         telling.calls.set(event.does.id, { deed: `${kind} ${member}`, value: '' })
@@ -146,10 +146,10 @@ function rowOf(telling: Telling, recorded: Recorded): WalkRow | undefined {
       }
       if (!isShownAsNote(event.does)) return undefined
       return { kind: 'note', t, text: `! ${sayIntervention(event.does)}`, style: 'plain' }
-    case 'fault.ended':
+    case 'fault.healed':
       if (!isShownAsNote(event.does)) return undefined
       return { kind: 'note', t, text: `! ${sayFaultEnd(event.does)}`, style: 'plain' }
-    case 'check.violated':
+    case 'invariant.violated':
       return { kind: 'note', t, text: `✗ ${event.invariant}: ${event.claim}`, style: 'fault' }
     default:
       return markRowOf(telling, recorded)
@@ -172,7 +172,7 @@ function arrowOf(telling: Telling, recorded: Recorded): ArrowRow | undefined {
       if (called !== undefined) return arrow(course, [called])
       return { ...arrow(course, sayRequest(event)), isRegistration }
     }
-    case 'http.answered': {
+    case 'http.responded': {
       const request = telling.requests.get(event.exchange)
       telling.requests.delete(event.exchange)
       if (request === undefined || event.from === machine) return undefined
@@ -213,7 +213,7 @@ function commandRow(
   recorded: Recorded,
   event: EtcdctlEvent,
 ): MarkRow | undefined {
-  if (event.kind === 'etcdctl.began') {
+  if (event.kind === 'etcdctl.started') {
     const command = commandOf(event)
     commands.set(event.id, command)
     if (!slow.has(event.id)) return undefined
@@ -221,7 +221,7 @@ function commandRow(
   }
   const command = commands.get(event.id)
   if (command === undefined) return undefined
-  if (event.kind === 'etcdctl.printed') {
+  if (event.kind === 'etcdctl.output') {
     // A lease is renewed again and again: once is enough to know.
     if (renewing.has(event.id)) return undefined
     if (command.name === 'lease') renewing.add(event.id)
@@ -234,10 +234,10 @@ function commandRow(
 /** What a client's call came to, on the lane of the machine where it was made. */
 function clientRow(telling: Telling, recorded: Recorded): MarkRow | undefined {
   const { event } = recorded
-  if (event.kind !== 'client.failed' && event.kind !== 'client.answered') return undefined
+  if (event.kind !== 'client.failed' && event.kind !== 'client.responded') return undefined
   const call = telling.calls.get(event.id) ?? { deed: 'client', value: '' }
   telling.calls.delete(event.id)
-  if (event.kind === 'client.answered') {
+  if (event.kind === 'client.responded') {
     const isFault = isTrouble(call, event)
     return clientMark(recorded, { text: sayAnswered(call, event), isFault })
   }

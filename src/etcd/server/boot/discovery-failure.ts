@@ -56,7 +56,7 @@ export function failJoin(
 
 /** Tells why a machine is not let in. */
 export function tellRefusal({ discovery }: Config, reason: RefusalReason, system: System): void {
-  tellEvent(system, { kind: 'discovery.refused', token: discoveryToken(discovery), reason })
+  tellEvent(system, { kind: 'discovery.failed', token: discoveryToken(discovery), reason })
 }
 
 const REFUSALS: Readonly<Record<SizedFailure, RefusalReason>> = {

@@ -66,7 +66,7 @@ export function startProxy(
     forwards: new Map(),
   }
   greet(system)
-  tell(system, { kind: 'proxy.began', name: config.name })
+  tell(system, { kind: 'proxy.started', name: config.name })
   const kept = system.disk.value(proxyFile(config)) as ClusterFile | undefined
   if (kept !== undefined) {
     const where = JSON.stringify(proxyFile(config))

@@ -261,7 +261,7 @@ function resume(server: Server, system: System): void {
 /** Tells why this machine is left out; only of machines that came through a token. */
 function refuse(server: Server, reason: RefusalReason, system: System): void {
   const { token } = server
-  if (token !== null) tell(system, { kind: 'discovery.refused', token, reason })
+  if (token !== null) tell(system, { kind: 'discovery.failed', token, reason })
 }
 
 function fail(server: Server, system: System): void {

@@ -32,7 +32,7 @@ export function found(server: Server, system: System): void {
   say(system, 'INFO', `${name} is starting a new cluster`)
   const lineage = `${system.machine}@${system.monotonic()}`
   server.lineage = lineage
-  tell(system, { kind: 'cluster.founded', name, lineage, token: server.token })
+  tell(system, { kind: 'cluster.created', name, lineage, token: server.token })
   beginOpening(server, 'founder', system)
 }
 

@@ -59,7 +59,7 @@ export function standBy(server: Server, system: System): void {
   standby.intervalUs = seconds(Math.max(LEAST_INTERVAL, standby.info.syncInterval))
   standby.nextLookUs = system.monotonic() + standby.intervalUs
   system.setTimer(STANDBY_TIMER, 0, standby.intervalUs)
-  tell(system, { kind: 'standby.began', name: server.config.name, leader: leaderUrlOf(server) })
+  tell(system, { kind: 'standby.started', name: server.config.name, leader: leaderUrlOf(server) })
 }
 
 /** Client URL of the leader as last seen; empty when the last look found none. */

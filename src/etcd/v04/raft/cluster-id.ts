@@ -7,5 +7,5 @@ export function learnLineage(server: Server, lineage: string | null, system: Sys
   if (lineage === null || lineage === server.lineage) return
   server.lineage = lineage
   const { token } = server
-  tell(system, { kind: 'cluster.lineage-learnt', name: server.config.name, lineage, token })
+  tell(system, { kind: 'cluster.id-learned', name: server.config.name, lineage, token })
 }

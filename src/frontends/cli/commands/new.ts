@@ -9,7 +9,7 @@ import type { ExitCode, Terminal } from '../terminal.ts'
 import { writeWhole } from '../write-file.ts'
 
 /** The story that a new one begins with, unless another is named. */
-const USUAL = 'new-cluster-sized'
+const USUAL = 'new-cluster-v2-discovery'
 
 /** The least that a story can have. Its machines have the user-data of the usual one. */
 const EMPTY = `title: My first story

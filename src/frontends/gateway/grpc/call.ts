@@ -185,7 +185,7 @@ class Call {
       case 'client.chunk':
         for (const line of this.lines.take(event.body)) this.hearLine(line)
         return 'head'
-      case 'client.answered':
+      case 'client.responded':
         for (const line of this.lines.end()) this.hearLine(line)
         this.end(OK)
         return 'all'

@@ -66,8 +66,8 @@ function listTimes(times: readonly number[]): string {
 export const sayTime = (time: SimTime): string => formatDuration(time - (time % 1000))
 
 const OUTCOMES = new Set([
-  ...['client.answered', 'client.failed', 'etcdctl.printed', 'etcdctl.ended'],
-  'intervention.applied',
+  ...['client.responded', 'client.failed', 'etcdctl.output', 'etcdctl.exited'],
+  'action.applied',
 ])
 
 /** What became of a request. */
@@ -76,7 +76,7 @@ function foundResponse(id: string, view: RunView): string {
   let last: Recorded | undefined
   for (const recorded of view.happened(OUTCOMES)) {
     const { event } = recorded
-    if (event.kind === 'intervention.applied') {
+    if (event.kind === 'action.applied') {
       if ('id' in event.does && event.does.id === id) asked = recorded
     } else if ('id' in event && event.id === id) {
       last = recorded
@@ -84,11 +84,11 @@ function foundResponse(id: string, view: RunView): string {
   }
   if (asked === undefined) return `"${id}" had not been asked for yet`
   const { event } = asked
-  const via = event.kind === 'intervention.applied' && 'via' in event.does ? event.does.via : ''
+  const via = event.kind === 'action.applied' && 'via' in event.does ? event.does.via : ''
   const isOff = view.machines().some(({ name, power }) => name === via && power === 'off')
   const off = isOff ? `; ${via}, where it was asked for, is off` : ''
   if (last !== undefined) {
-    const isOver = last.event.kind === 'client.answered' || last.event.kind === 'etcdctl.ended'
+    const isOver = last.event.kind === 'client.responded' || last.event.kind === 'etcdctl.exited'
     const why = isOver ? '' : off
     return `"${id}" ${sayOutcome(last, asked)}${why}${deathsAfter(last, view)}`
   }
@@ -100,11 +100,11 @@ const MOST_BODY = 42
 
 function sayOutcome({ t, event }: Recorded, asked: Recorded | undefined): string {
   const at = sayTime(t)
-  if (event.kind === 'client.answered') {
+  if (event.kind === 'client.responded') {
     return `was answered ${event.status} at ${at}${sayText(event.body)}`
   }
-  if (event.kind === 'etcdctl.printed') return `has printed at ${at}${sayText(event.text)}`
-  if (event.kind === 'etcdctl.ended') {
+  if (event.kind === 'etcdctl.output') return `has printed at ${at}${sayText(event.text)}`
+  if (event.kind === 'etcdctl.exited') {
     // What went wrong stands at the end.
     const [last = ''] = event.output.trimEnd().split('\n').slice(-1)
     return `ended with ${event.code} at ${at}${sayText(last)}`
@@ -125,7 +125,7 @@ const USUAL_LIMIT = 5_000_000
 
 /** The limit of a request that ended it at this time; empty when something else did. */
 function limitOf(asked: Recorded | undefined, at: SimTime): string {
-  if (asked?.event.kind !== 'intervention.applied' || !('timeoutUs' in asked.event.does)) return ''
+  if (asked?.event.kind !== 'action.applied' || !('timeoutUs' in asked.event.does)) return ''
   const { timeoutUs } = asked.event.does
   if (at - asked.t < timeoutUs) return ''
   return timeoutUs === USUAL_LIMIT

@@ -18,10 +18,10 @@ export function mayCount(claim: Claim, kind: string): boolean {
   if (claim.kind === 'journal') return kind === 'journal.line'
   if (claim.kind === 'exit') return kind === 'process.exited'
   if (claim.kind === 'response') {
-    return kind === 'client.answered' || kind === 'client.failed' || kind === 'etcdctl.ended'
+    return kind === 'client.responded' || kind === 'client.failed' || kind === 'etcdctl.exited'
   }
   if (claim.kind === 'command') {
-    return kind === 'etcdctl.ended' || (kind === 'etcdctl.printed' && claim.exit === null)
+    return kind === 'etcdctl.exited' || (kind === 'etcdctl.output' && claim.exit === null)
   }
   return claim.kind === 'event' && kind === claim.pattern.kind
 }
@@ -66,24 +66,24 @@ function isExit(claim: Extract<HistoryClaim, { kind: 'exit' }>, recorded: Record
 }
 
 function isCommand({ id, exit, output }: CommandClaim, { event }: Recorded): boolean {
-  if (event.kind === 'etcdctl.printed') {
+  if (event.kind === 'etcdctl.output') {
     return event.id === id && exit === null && !!output && event.text.includes(output)
   }
-  if (event.kind !== 'etcdctl.ended' || event.id !== id) return false
+  if (event.kind !== 'etcdctl.exited' || event.id !== id) return false
   if (exit !== null && event.code !== exit) return false
   return output === '' ? event.output === '' : event.output.includes(output ?? '')
 }
 
 function isResponse(claim: ResponseClaim, recorded: Recorded): boolean {
   const { event } = recorded
-  if (event.kind === 'etcdctl.ended') {
+  if (event.kind === 'etcdctl.exited') {
     const { status, bodyContains, failure } = claim
     return event.id === claim.id && (status ?? bodyContains ?? failure) === null
   }
   if (event.kind === 'client.failed') {
     return event.id === claim.id && claim.failure !== null && event.failure === claim.failure
   }
-  if (event.kind !== 'client.answered' || event.id !== claim.id || claim.failure !== null) {
+  if (event.kind !== 'client.responded' || event.id !== claim.id || claim.failure !== null) {
     return false
   }
   const hasStatus = claim.status === null || event.status === claim.status

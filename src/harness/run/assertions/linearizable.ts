@@ -8,15 +8,15 @@ import type { RunView } from '../run-view.ts'
 
 /** What a history of clients is read from. */
 const KINDS: ReadonlySet<string> = new Set([
-  'client.called',
-  'client.answered',
+  'client.requested',
+  'client.responded',
   'client.failed',
   'store.changed',
   'store.expired',
 ])
 
 /** The same for clients of version 3. */
-const CALLS: ReadonlySet<string> = new Set(['http.requested', 'http.answered'])
+const CALLS: ReadonlySet<string> = new Set(['http.requested', 'http.responded'])
 
 /** Whether all answers that clients had so far could come from one key space, or one for each version. */
 export function answersOf(view: RunView): Linearizability {

@@ -24,8 +24,8 @@ export function insteadOf(claims: readonly Claim[], view: RunView): Instead {
 /** How a command ended, and what it printed, where they are claimed; nothing while it goes on. */
 function endOf({ id, exit, output }: CommandClaim, view: RunView): Instead {
   let found: Instead = {}
-  for (const { event } of view.happened(new Set(['etcdctl.ended']))) {
-    if (event.kind !== 'etcdctl.ended' || event.id !== id) continue
+  for (const { event } of view.happened(new Set(['etcdctl.exited']))) {
+    if (event.kind !== 'etcdctl.exited' || event.id !== id) continue
     found = {
       ...(exit === null ? {} : { exit: event.code }),
       ...(output === null || event.output.includes(output) ? {} : { output: event.output.trim() }),
@@ -37,8 +37,8 @@ function endOf({ id, exit, output }: CommandClaim, view: RunView): Instead {
 /** Status and body of the last answer, where they are claimed; nothing when there was none. */
 function answerOf(claim: Extract<Claim, { kind: 'response' }>, view: RunView): Instead {
   let found: Instead = {}
-  for (const { event } of view.happened(new Set(['client.answered']))) {
-    if (event.kind !== 'client.answered' || event.id !== claim.id) continue
+  for (const { event } of view.happened(new Set(['client.responded']))) {
+    if (event.kind !== 'client.responded' || event.id !== claim.id) continue
     const { status, body } = event
     const hasBody = claim.bodyContains !== null && !body.includes(claim.bodyContains)
     found = {

@@ -5,7 +5,7 @@ import type { Simulation } from '../simulation.ts'
 
 /** What tells of writes that clients were told of. */
 const WRITE_EVENTS: ReadonlySet<string> = new Set([
-  ...['intervention.applied', 'client.called', 'client.answered', 'etcdctl.ended'],
+  ...['action.applied', 'client.requested', 'client.responded', 'etcdctl.exited'],
 ])
 
 /** Keys that clients have written and were told of, deleted ones included: `v2 /a`, `v3 /a`. */

@@ -30,8 +30,8 @@ export class Answers {
   /** The last answer to requests of this name; undefined while there is none. */
   to(id: string): Answer | undefined {
     for (const { event } of this.chronicle.from(this.next)) {
-      if (event.kind === 'client.answered') this.byId.set(event.id, event)
-      if (event.kind === 'etcdctl.ended') {
+      if (event.kind === 'client.responded') this.byId.set(event.id, event)
+      if (event.kind === 'etcdctl.exited') {
         // Who is on the list already needs no second place.
         const isDone = event.code === 0 || event.output.includes('already exist')
         this.byId.set(event.id, { status: isDone ? 200 : 500, body: event.output })

@@ -49,7 +49,7 @@ export function reachNow(simulation: Simulation, options: ReachOptions = {}): Re
   return { at: simulation.now, machines: machines.map(({ name }) => name), targets, cells }
 }
 
-const OBSTACLES: ReadonlySet<string> = new Set(['dial.barred', 'link.dropping'])
+const OBSTACLES: ReadonlySet<string> = new Set(['dial.blocked', 'link.dropping'])
 
 /**
  * The first time up to now when a fault or a firewall kept one machine from another, in whole milliseconds after it;
@@ -60,14 +60,14 @@ export function firstBarred(
 ): { readonly at: SimTime; readonly from: string; readonly to: string } | undefined {
   for (const { t, machine, event } of simulation.happened(OBSTACLES)) {
     const at = Math.ceil(t / ms(1)) * ms(1)
-    if (event.kind === 'dial.barred') return { at, from: machine ?? '', to: event.to }
+    if (event.kind === 'dial.blocked') return { at, from: machine ?? '', to: event.to }
     if (event.kind !== 'link.dropping' || event.reason === 'host-down') continue
     return { at, from: event.from, to: event.to }
   }
   return undefined
 }
 
-type Answer = Extract<TraceEvent, { kind: 'client.answered' | 'client.failed' }>
+type Answer = Extract<TraceEvent, { kind: 'client.responded' | 'client.failed' }>
 
 const idOf = (from: string, { host, port }: ReachTarget): string => `reach ${from} ${host}:${port}`
 
@@ -81,11 +81,11 @@ function ask(
   const fork = simulation.fork()
   const answers = new Map<string, Answer>()
   const hear = ({ event }: { readonly event: TraceEvent }): void => {
-    if (event.kind === 'client.answered' || event.kind === 'client.failed') {
+    if (event.kind === 'client.responded' || event.kind === 'client.failed') {
       answers.set(event.id, event)
     }
   }
-  fork.on('client.answered', hear).on('client.failed', hear)
+  fork.on('client.responded', hear).on('client.failed', hear)
   const asked = { kind: 'request', method: 'GET', headers: [], body: '', redirects: 0 } as const
   for (const { name } of machines.filter(canAsk)) {
     for (const target of targets) {
@@ -113,7 +113,7 @@ function cellOf(
     }
   }
   const answer = answers.get(idOf(from, target))
-  if (answer?.kind === 'client.answered') return { from, target, outcome: 'open', why: null }
+  if (answer?.kind === 'client.responded') return { from, target, outcome: 'open', why: null }
   const outcome = answer === undefined ? 'silent' : outcomeOf(answer)
   return { from, target, outcome, why: whyNot(simulation, from, target, outcome) }
 }

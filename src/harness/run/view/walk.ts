@@ -17,7 +17,7 @@ import { DEFAULT_WIDTH, type WalkLook } from './walk-style.ts'
  * import { runScenario, walkRun } from 'etcdsim'
  * import { loadScenario } from 'etcdsim/node'
  *
- * const run = runScenario(loadScenario('scenarios/stale-token-silent.yaml'))
+ * const run = runScenario(loadScenario('scenarios/stale-token.yaml'))
  * const text = walkRun(run, { width: 100, explain: true }).join('\n')
  * ```
  */

@@ -75,12 +75,12 @@ interface Claiming {
 
 function checkWords(into: Resolving, path: Path, shape: ClaimsShape): void {
   if (!CLAIM_KEYS.some((key) => shape[key] !== undefined)) {
-    into.problems.push(problem('SCENARIO_NO_CLAIM', path, { known: CLAIM_KEYS }))
+    into.problems.push(problem('SCENARIO_NO_ASSERTION', path, { known: CLAIM_KEYS }))
   }
   for (const [key, owners] of IDLE_WORDS) {
     if (shape[key] === undefined || owners.some((owner) => shape[owner] !== undefined)) continue
     const data = { key, owner: owners.map((owner) => `"${owner}"`).join(' or ') }
-    into.problems.push(problem('SCENARIO_IDLE_WORD', [...path, key], data, 'key'))
+    into.problems.push(problem('SCENARIO_UNUSED_WORD', [...path, key], data, 'key'))
   }
   if (shape.on !== undefined) checkHost(into, [...path, 'on'], shape.on)
 }

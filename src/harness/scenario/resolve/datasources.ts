@@ -84,7 +84,7 @@ function checkKeys(into: Resolving, path: Path, shape: DatasourceShape): void {
   for (const [key, providers] of MEANT_FOR) {
     if (shape[key] === undefined || providers.includes(provider)) continue
     const data = { key, provider, providers }
-    into.problems.push(problem('SCENARIO_IDLE_DATASOURCE_KEY', [...path, key], data, 'key'))
+    into.problems.push(problem('SCENARIO_UNUSED_DATASOURCE_KEY', [...path, key], data, 'key'))
   }
   if (shape.path !== undefined && !/^\/./.test(shape.path)) {
     into.problems.push(problem('SCENARIO_BAD_FILE_PATH', [...path, 'path'], { text: shape.path }))

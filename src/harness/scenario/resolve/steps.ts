@@ -141,7 +141,7 @@ export function resolveDoing(
     return []
   }
   if (words.length > 1) {
-    into.problems.push(problem('SCENARIO_CROWDED_STEP', at, { keys: words }))
+    into.problems.push(problem('SCENARIO_MULTIPLE_ACTIONS', at, { keys: words }))
     return []
   }
   const read: (step: Step, said: never) => Intervention | readonly Intervention[] =
@@ -191,14 +191,14 @@ function withLasting(
   const isIdle = does.length > 0 && !hasFault
   const isNamed = does.some((done) => isAsking(done) || done.kind === 'find')
   if (id !== undefined && isIdle && !isNamed) {
-    into.problems.push(problem('SCENARIO_IDLE_NAME', [...path, 'as'], { id }))
+    into.problems.push(problem('SCENARIO_UNUSED_NAME', [...path, 'as'], { id }))
   }
   if (lasts === undefined && (id === undefined || !hasFault)) return does
   if (lasts !== undefined && isIdle) {
     const faults = Object.entries(STEP_WORDS).flatMap(([word, entry]) =>
       'isFault' in entry && entry.isFault ? [word] : [],
     )
-    into.problems.push(problem('SCENARIO_IDLE_END', [...path, 'lasts'], { faults }, 'key'))
+    into.problems.push(problem('SCENARIO_UNUSED_END', [...path, 'lasts'], { faults }, 'key'))
   }
   const lasting = {
     ...(id === undefined ? {} : { id }),

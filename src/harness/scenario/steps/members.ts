@@ -50,7 +50,7 @@ function readChange(step: Step, said: MemberShape): readonly Of<'member'>[] {
     into.problems.push(problem('SCENARIO_EMPTY_STEP', path, { known: CHANGES }))
     return []
   }
-  if (keys.length > 1) into.problems.push(problem('SCENARIO_CROWDED_STEP', path, { keys }))
+  if (keys.length > 1) into.problems.push(problem('SCENARIO_MULTIPLE_ACTIONS', path, { keys }))
   const { via, endpoint } = askedMember(step, said)
   const timeoutUs = timeoutOf(step, said.timeout) ?? DEFAULT_TIMEOUT_US
   return [
@@ -75,7 +75,7 @@ function changeOf(
   if (kind !== 'update') {
     const at = [...path, 'peer-urls']
     if (given !== undefined) {
-      into.problems.push(problem('SCENARIO_IDLE_PEER_URLS', at, { change: kind }, 'key'))
+      into.problems.push(problem('SCENARIO_UNUSED_PEER_URLS', at, { change: kind }, 'key'))
     }
     return { kind, member: name, hosts }
   }

@@ -144,7 +144,7 @@ export function hostsOf(does: Intervention): readonly string[] {
 /** Does what an outsider wants; `checkIntervention` has let it pass. */
 export function intervene(core: Core, does: Intervention): void {
   core.cause = 0
-  core.tell(null, { kind: 'intervention.applied', does })
+  core.tell(null, { kind: 'action.applied', does })
   const deed: AnyDeed = DEEDS[does.kind]
   if ('do' in deed) deed.do(core, does as never)
   // What has no `do` is a fault.
@@ -158,7 +158,7 @@ export function endFault(core: Core, number: number): void {
 
 function undo(core: Core, isMeant: (fault: FaultInForce) => boolean, isTold = false): void {
   for (const { number, does } of repeal(core, isMeant)) {
-    if (isTold) core.tell(null, { kind: 'fault.ended', does })
+    if (isTold) core.tell(null, { kind: 'fault.healed', does })
     const deed: AnyDeed = DEEDS[does.kind]
     if ('end' in deed) deed.end(core, does as never, number)
   }

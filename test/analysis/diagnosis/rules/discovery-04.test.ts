@@ -21,14 +21,14 @@ function refused(number: number, peers: readonly string[], reason: RefusalReason
         { kind: 'cluster.join-failed', name: machine, via, why: 'timeout' },
       ],
     ),
-    [14, machine, { kind: 'discovery.refused', token, reason }],
+    [14, machine, { kind: 'discovery.failed', token, reason }],
   ]
 }
 
 const FOUNDED: readonly Told[] = [
   [1, 'm1', { kind: 'discovery.registered', token, name: 'm1', url: 'http://10.0.0.1:7001' }],
   [2, 'm1', { kind: 'discovery.state-created', token }],
-  [3, 'm1', { kind: 'cluster.founded', name: 'm1', lineage: 'x', token }],
+  [3, 'm1', { kind: 'cluster.created', name: 'm1', lineage: 'x', token }],
 ]
 const GONE: Told = [5, 'm1', { kind: 'machine.crashed', disk: 'kept' }]
 
@@ -91,7 +91,7 @@ test('a token whose creation was carried out but not answered is burnt, not dead
     [2, 'm1', { kind: 'http.failed', exchange: 1, to: 'discovery', port: 443, failure: 'reset' }],
   ]
 
-  expect(namesOf(...lost, ...refused(1, [], 'no-peer-listed'))).toEqual(['burnt-token m1'])
+  expect(namesOf(...lost, ...refused(1, [], 'no-peer-listed'))).toEqual(['token-state-without-cluster m1'])
 })
 
 test('user-data that is rejected is diagnosed with its line', () => {

@@ -18,7 +18,7 @@ const begins = (at: number, machine: string, lineage = A, members = ['1', '2']):
 ]
 const refused = (at: number, machine: string, reason: RefusalReason): readonly Told[] => [
   starts(at, machine),
-  [at, machine, { kind: 'discovery.refused', token, reason }],
+  [at, machine, { kind: 'discovery.failed', token, reason }],
 ]
 const dies = (at: number, machine: string): Told => [
   at,
@@ -78,7 +78,7 @@ test('of two clusters under one token the smaller is the odd one, and the reason
   const [diagnosis, ...more] = findingsIn(runOf(...told))
 
   expect(more).toEqual([])
-  expect(diagnosis).toMatchObject({ name: 'rival-cluster', machine: 'm1', evidence: [1, 2] })
+  expect(diagnosis).toMatchObject({ name: 'split-brain', machine: 'm1', evidence: [1, 2] })
   expect(diagnosis?.sentence).toContain('letter for letter')
 
   const overlapping = findingsIn(runOf(begins(1, 'm1'), begins(2, 'm5', B, ['2', '5'])))

@@ -18,7 +18,7 @@ const sayingsOf = (...told: readonly Told[]): readonly unknown[] =>
 function barred(why: BarredWhy, dialled = address): readonly Told[] {
   return [
     [1, 'm1', { kind: 'discovery.registered', token, name: 'a', url: `http://${address}` }],
-    [2, 'm2', { kind: 'dial.barred', to: 'm1', address: dialled, why }],
+    [2, 'm2', { kind: 'dial.blocked', to: 'm1', address: dialled, why }],
   ]
 }
 
@@ -35,7 +35,7 @@ function asksInVain(failure: ConnectionFailure): readonly Told[] {
 const flawed = (code: string, data: IssueData): Told => [
   1,
   'm1',
-  { kind: 'config.flawed', code, line: 8, data },
+  { kind: 'config.warning', code, line: 8, data },
 ]
 
 test("an address without a route is its owner's mistake, not that of whoever dials it", () => {
@@ -85,7 +85,7 @@ test.each([
   const refused: Told = [
     4,
     'm1',
-    { kind: 'discovery.refused', token, reason: 'service-unreachable' },
+    { kind: 'discovery.failed', token, reason: 'service-unreachable' },
   ]
 
   expect(sayingsOf(...asksInVain(failure), refused)).toEqual([
@@ -101,13 +101,13 @@ test('a member that only misses the service is well', () => {
 })
 
 test('a service that answers with an error is not unreachable', () => {
-  const refused: Told = [4, 'm1', { kind: 'discovery.refused', token, reason: 'service-error' }]
+  const refused: Told = [4, 'm1', { kind: 'discovery.failed', token, reason: 'service-error' }]
 
   expect(namesOf(refused)).toEqual([])
 })
 
 test('a standby is told as such, once, and is no other trouble', () => {
-  const full: Told = [1, 'm1', { kind: 'discovery.refused', token, reason: 'cluster-full' }]
+  const full: Told = [1, 'm1', { kind: 'discovery.failed', token, reason: 'cluster-full' }]
 
   expect(namesOf(full, full)).toEqual(['full-cluster m1'])
 })

@@ -9,7 +9,7 @@ import type { Intervention } from '../../../../src/index.ts'
 
 function after(...deeds: readonly Intervention[]): readonly Cut[] {
   return deeds.reduce<readonly Cut[]>(
-    (cuts, does) => cutsAfter(cuts, { kind: 'intervention.applied', does }),
+    (cuts, does) => cutsAfter(cuts, { kind: 'action.applied', does }),
     [],
   )
 }
@@ -55,7 +55,7 @@ test('cuts end by their name, all at once, or by themselves', () => {
   const cuts = after(link('m1', 'm2'), { kind: 'cut', from: 'm1', to: 'm3', lastsUs: 5 })
   const over = { kind: 'cut', from: 'm1', to: 'm3', lastsUs: 5 } as const
 
-  expect(cutsAfter(cuts, { kind: 'fault.ended', does: over })).toEqual(after(link('m1', 'm2')))
+  expect(cutsAfter(cuts, { kind: 'fault.healed', does: over })).toEqual(after(link('m1', 'm2')))
   expect(after(link('m1', 'm2'), { kind: 'heal', id: 'm1 and m2' })).toEqual([])
   expect(after(link('m1', 'm2'), { kind: 'heal', id: 'another' })).toHaveLength(1)
   expect(after(link('m1', 'm2'), { kind: 'heal' })).toEqual([])

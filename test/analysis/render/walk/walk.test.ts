@@ -53,10 +53,10 @@ test('the timeline is told in lanes, with the steps as headings', () => {
      7  It follows.
        9.215s    │               │               │               ○ FOLLOWER term 0
 
-     checks       ✗ one-founder-per-token   ✓ 3 others hold
+     checks       ✗ one-bootstrap-per-token   ✓ 3 others hold
      list         .1 for 7d   .2 for 7d   .3 for 7d   mark set
      fingerprint  0123456789abcdef after 12.000s
-     try next     etcdsim walk stale-token-silent
+     try next     etcdsim walk stale-token
                   etcdsim walk new-cluster --explain --seed 42
     "
   `)
@@ -125,13 +125,13 @@ test('a narrow terminal gets one line per event', () => {
      7  It follows.
        9.215s m3 o FOLLOWER term 0
 
-     checks       x one-founder-per-token
+     checks       x one-bootstrap-per-token
                   + 3 others hold
      list         .1 for 7d   .2 for 7d
                   .3 for 7d   mark set
      fingerprint  0123456789abcdef after 12.000s
      try next     etcdsim walk
-                  stale-token-silent
+                  stale-token
                   etcdsim walk new-cluster
                   --explain --seed 42
     "
@@ -144,7 +144,7 @@ test('a violation, a diagnosis and a step that never happened are told', () => {
     steps: [{ step: 9, say: 'Nothing.', when: { kind: 'machine.wiped', machine: 'm1' } }],
   }
   const violation = {
-    invariant: 'one-founder-per-token',
+    invariant: 'one-bootstrap-per-token',
     claim: 'm2 founds, too.',
     at: 0,
     seq: 1,
@@ -165,19 +165,19 @@ test('a violation, a diagnosis and a step that never happened are told', () => {
     One token, three machines                            etcd 0.4 · seed 42 · 1 step
              discovery         m1 .1           m2 .2           m3 .3
        0.000s    │               ┊ power on      ┊               ┊
-       0.000s  ✗ one-founder-per-token is violated: m2 founds, too.
+       0.000s  ✗ one-bootstrap-per-token is violated: m2 founds, too.
        1.200s    │               ● up            ┊               ┊
 
      story        ✗ step 9 never happened: no event machine.wiped on "m1"
                   ("Nothing.")
-     checks       ✗ one-founder-per-token   ✓ 3 others hold
+     checks       ✗ one-bootstrap-per-token   ✓ 3 others hold
      list         .1 for 7d   .2 for 7d   .3 for 7d   mark set
      cause        The token of m2 is stale.
      so           the etcd of m2 ended at 12 s.
      cure         Ask for a new one.
                   tried: writes work again after 4.0 s
      fingerprint  0123456789abcdef after 12.000s
-     try next     etcdsim walk stale-token-silent
+     try next     etcdsim walk stale-token
                   etcdsim walk new-cluster --explain --seed 42
     "
   `)

@@ -118,7 +118,7 @@ test('members tell each other the hash of their keys, and whoever asks at the ri
   const run = startMembers(1)
   ask(run, 'm1', PUT, { key: 'a', value: '1' })
   const heard: string[] = []
-  run.on('client.answered', ({ event }) => heard.push(`${event.id} ${event.status} ${event.body}`))
+  run.on('client.responded', ({ event }) => heard.push(`${event.id} ${event.status} ${event.body}`))
   run.on('client.failed', ({ event }) => heard.push(`${event.id} failed`))
 
   for (const [id, body] of [

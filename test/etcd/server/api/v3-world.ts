@@ -69,11 +69,11 @@ export function begin<M extends MethodName>(
     if (event.id !== id) return
     isOver = true
     run.off('client.chunk', take)
-    run.off('client.answered', end)
+    run.off('client.responded', end)
     run.off('client.failed', end)
   }
   run.on('client.chunk', take)
-  run.on('client.answered', end)
+  run.on('client.responded', end)
   run.on('client.failed', end)
   const to = { host: `10.0.0.${member.slice(1)}`, port: 2379 }
   run.apply(v3Call({ id, via: 'operator', to, method, messages: [message], isOpen: true }))

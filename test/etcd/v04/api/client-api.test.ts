@@ -49,7 +49,7 @@ test('every answer of the recorded client session comes out as real etcd gave it
   for (const recorded of asked) {
     const { id, url, method, status } = recorded
     const what = `${id} ${method} ${url}`
-    const answered = lab.notes.all('client.answered').find(({ event }) => event.id === id)?.event
+    const answered = lab.notes.all('client.responded').find(({ event }) => event.id === id)?.event
     if (status === null) {
       expect(answered, what).toBeUndefined()
       continue
@@ -104,7 +104,7 @@ test('a follower sends writes to the leader and answers plain reads itself', () 
 
 function locations(lab: Lab): readonly string[] {
   return lab.notes
-    .all('client.answered')
+    .all('client.responded')
     .flatMap(({ event }) =>
       event.headers.filter(([name]) => name === 'Location').map(([, location]) => location),
     )

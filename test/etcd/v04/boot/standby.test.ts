@@ -39,7 +39,7 @@ test('a machine too many looks at the cluster and stands by', () => {
   ])
   expect(lab.member(4).role).toBe('standby')
   expect(
-    lab.notes.all('discovery.refused').map(({ machine, event }) => [machine, event.reason]),
+    lab.notes.all('discovery.failed').map(({ machine, event }) => [machine, event.reason]),
   ).toEqual([['m4', 'cluster-full']])
 })
 

@@ -5,7 +5,7 @@ test('a planted bug that storms find is told with the command that repeats it', 
   const { code, out } = await etcdsim('bugs', 'half-is-a-majority', '--score', '--most', '20')
 
   expect(out).toMatch(
-    /^found {3}half-is-a-majority +after \d+ storms, by one-leader-per-term, \d decisions: /,
+    /^found {3}half-is-a-majority +after \d+ storms, by election-safety, \d decisions: /,
   )
   expect(out).toMatch(/etcdsim run storm:3\.4 --seed \d+ --bug half-is-a-majority\n/)
   expect(out).toMatch(/\n1 of 1 planted bugs found; median of 1 shrunk stories: \d decisions\n$/)

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { etcdsim, fileOf, LONELY } from '../session.ts'
 
 test('a unit has its own lines and what systemd says about it', async () => {
-  const { out } = await etcdsim('journal', 'burnt-token', '--machine', 'm1', '-u', 'etcd')
+  const { out } = await etcdsim('journal', 'token-state-without-cluster', '--machine', 'm1', '-u', 'etcd')
 
   expect(out.split('\n').slice(0, 8)).toMatchInlineSnapshot(`
     [

@@ -30,10 +30,10 @@ test('the matrix says who reaches whom, and why not', async () => {
 })
 
 test('it is asked at the end unless said otherwise, of one port, and of machines that are on', async () => {
-  const { out } = await etcdsim('reach', 'stale-token-silent', '--port', '7001')
+  const { out } = await etcdsim('reach', 'stale-token', '--port', '7001')
 
   expect(out).toMatchInlineSnapshot(`
-    "stale-token-silent at 50s, seed 1
+    "stale-token at 50s, seed 1
                    curl from  m1       m2       m3       m4       m5
      m1 port 10.10.10.1:7001  -        -        -        silent   silent
      m2 port 10.10.10.2:7001  -        -        -        silent   silent

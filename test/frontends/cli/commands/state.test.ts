@@ -158,11 +158,11 @@ test('a narrow terminal gets sentences in place of the table', async () => {
 
 test('--json is one object with machines, members and the token', async () => {
   const { machines, members, registry, ...moment } = JSON.parse(
-    await stateAt('late-joiner-sized', '--at', '50s', '--json'),
+    await stateAt('late-joiner-v2-discovery', '--at', '50s', '--json'),
   )
 
   expect(moment).toEqual({
-    scenario: 'late-joiner-sized',
+    scenario: 'late-joiner-v2-discovery',
     edition: '3.4',
     seed: '1',
     time: seconds(50),
@@ -265,7 +265,7 @@ test('a moment after the end and a saved trace get a remedy', async () => {
     outcomes.map(({ err }) => err.replace(/"[^"]*\/new-cluster-1/, '"new-cluster-1')).join(''),
   ).toMatchInlineSnapshot(`
     "The scenario new-cluster ends at 20s, before 1h. Write an earlier time, such as \`--at 20s\`. [CLI_AFTER_THE_END]
-    "new-cluster-1.ndjson" tells what has happened, and not all that each machine knew. Name its scenario, new-cluster, and \`--seed 1\`. [CLI_TRACE_IS_NO_WORLD]
+    "new-cluster-1.ndjson" tells what has happened, and not all that each machine knew. Name its scenario, new-cluster, and \`--seed 1\`. [CLI_SCENARIO_REQUIRED]
     "
   `)
 })

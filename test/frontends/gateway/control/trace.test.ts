@@ -66,7 +66,7 @@ test('events that are not kept any more are said, and the rest is told', async (
 test('whoever follows is told what comes, until the world is reset', async () => {
   const control = await start()
   const { length } = control.gateway.session.run.chronicle
-  const query = `?from=${length + 1}&follow&only=intervention.applied`
+  const query = `?from=${length + 1}&follow&only=action.applied`
   const { body } = await fetch(`${control.url}/_sim/trace${query}`)
   const lines = createInterface(Readable.from(body ?? []))[Symbol.asyncIterator]()
 
@@ -77,6 +77,6 @@ test('whoever follows is told what comes, until the world is reset', async () =>
   await control.post('/_sim/reset')
   const last = [await lines.next(), await lines.next()]
 
-  expect([first, second].map(({ kind }) => kind)).toEqual(Array(2).fill('intervention.applied'))
+  expect([first, second].map(({ kind }) => kind)).toEqual(Array(2).fill('action.applied'))
   expect(last.map(({ value }) => value)).toEqual(['{"kind":"reset"}', undefined])
 })

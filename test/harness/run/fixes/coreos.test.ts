@@ -87,25 +87,25 @@ const dropIn = (section: string, lines: string): string =>
 
 test.each<Row>([
   ['one name for all', put('etcd:\n', 'etcd:\n    name: node\n'), 'duplicate-name m2'],
-  ['both addresses have a scheme', put('addr: $', 'addr: http://$'), 'flawed-document m1+m2'],
-  ['the URL that makes tokens', put(OLD.slice(-32), 'new'), 'flawed-document m1+m2'],
-  ['settings below etcd2', put('etcd:', 'etcd2:'), 'flawed-document m2'],
+  ['both addresses have a scheme', put('addr: $', 'addr: http://$'), 'user-data-error m1+m2'],
+  ['the URL that makes tokens', put(OLD.slice(-32), 'new'), 'user-data-error m1+m2'],
+  ['settings below etcd2', put('etcd:', 'etcd2:'), 'user-data-error m2'],
   [
     'no settings at all',
     (text) => text.replace(/ {2}etcd:[\s\S]*7001\n/, ''),
-    'flawed-document m2',
+    'user-data-error m2',
   ],
   ['a misspelt key', put('discovery:', 'dicsovery:'), 'invalid-cloud-config m1+m2'],
   ['a colon is missing', put('discovery:', 'discovery'), 'invalid-cloud-config m1+m2'],
   ['a tab', put('    addr', '\taddr'), 'invalid-cloud-config m1+m2'],
   ['a header with a blank', put('#cloud', '# cloud'), 'invalid-cloud-config m1+m2'],
   ['a map of units', put('- name', '  name'), 'invalid-cloud-config m1+m2'],
-  ['a unit that is only enabled', put('command: start', 'enable: true'), 'flawed-document m1+m2'],
-  ['units below etcd', put('  units:\n', '    units:\n'), 'flawed-document m1+m2'],
+  ['a unit that is only enabled', put('command: start', 'enable: true'), 'user-data-error m1+m2'],
+  ['units below etcd', put('  units:\n', '    units:\n'), 'user-data-error m1+m2'],
   [
     'the address of one in the document of all',
     put('$private_ipv4', '10.10.10.1'),
-    'foreign-address m2',
+    'address-not-local m2',
   ],
   [
     'a token for each',
@@ -121,7 +121,7 @@ test.each<Row>([
   [
     'all peers and nobody to begin',
     put(`discovery: ${OLD}`, 'peers: 10.10.10.1:7001,10.10.10.2:7001'),
-    'nobody-founds m1',
+    'no-bootstrap-member m1',
   ],
   [
     'heartbeats slower than elections',
@@ -129,7 +129,7 @@ test.each<Row>([
       'addr: $private_ipv4:4001',
       'addr: $private_ipv4:4001\n    peer-heartbeat-interval: 1000\n    peer-election-timeout: 400',
     ),
-    'election-too-soon m1',
+    'election-timeout-too-short m1',
     { count: 3 },
   ],
   [
@@ -141,7 +141,7 @@ test.each<Row>([
             'start',
             dropIn('Service', `Environment="ETCD_DISCOVERY=${OLD.slice(0, -4)}0000"`),
           ),
-    'flawed-document m1',
+    'user-data-error m1',
   ],
   [
     'a command before etcd fails',
@@ -198,17 +198,17 @@ test.each<Row>([
   [
     'etcd.service with the settings of etcd2',
     put('name: etcd2', 'name: etcd'),
-    'flawed-document m2+m3',
+    'user-data-error m2+m3',
   ],
   [
     'etcd2 is masked',
     put('command: start\n    - name: fleet', 'mask: true\n    - name: fleet'),
-    'flawed-document m1+m2+m3',
+    'user-data-error m1+m2+m3',
   ],
   [
     'one machine starts nothing',
     (text, number) => (number < 3 ? text : text.replace(/ {2}units:[\s\S]*/, '')),
-    'flawed-document m3',
+    'user-data-error m3',
   ],
   [
     "a discovery service of one's own without a size",
@@ -232,7 +232,7 @@ test.each<Row>([
   [
     'programs on the machine itself are refused',
     put('http://0.0.0.0', 'http://$private_ipv4'),
-    'listens-elsewhere m1',
+    'listen-address-mismatch m1',
     { steps: [{ at: '20s', do: { curl: { url: 'http://127.0.0.1:2379/version', via: 'm1' } } }] },
   ],
   [
@@ -244,7 +244,7 @@ test.each<Row>([
   [
     'it listens on the public address of EC2',
     put('private', 'public'),
-    'foreign-address m1+m2+m3',
+    'address-not-local m1+m2+m3',
     { machine: (number) => ({ 'public-ipv4': `203.0.113.${number}`, provider: 'ec2' }) },
   ],
   [
@@ -272,7 +272,7 @@ test('a drop-in that takes the address away needs the whole run anew', () => {
   const line = 'Environment="ETCD_INITIAL_ADVERTISE_PEER_URLS=http://127.0.0.1:2380"'
   const edit: Edit = (text) => text.replace('start', dropIn('Service', line))
 
-  expect(told(worldOf(OF_2015, edit))).toEqual([`flawed-document m1+m2+m3: ${FROM_THE_START}`])
+  expect(told(worldOf(OF_2015, edit))).toEqual([`user-data-error m1+m2+m3: ${FROM_THE_START}`])
 })
 
 test('a discovery URL in a story without a discovery service leads to that service', () => {

@@ -57,13 +57,13 @@ function told(edition: '0.4' | '3.4', documents: readonly string[], size = 1): r
 }
 
 test.each([
-  ['nothing starts etcd', 'flawed-document', [cloudConfig(GOOD, 'name: docker.service')]],
+  ['nothing starts etcd', 'user-data-error', [cloudConfig(GOOD, 'name: docker.service')]],
   [
     'an address has a scheme',
-    'flawed-document',
+    'user-data-error',
     [cloudConfig(['addr: http://$private_ipv4:4001'])],
   ],
-  ['an address has no port', 'flawed-document', [cloudConfig(['addr: $private_ipv4'])]],
+  ['an address has no port', 'user-data-error', [cloudConfig(['addr: $private_ipv4'])]],
   [
     'the provider has no such address',
     'no-private-address',
@@ -78,7 +78,7 @@ test('cloud-configs that keep machines apart: no token, one name, a misspelt tok
   const wrong = GOOD.map((line) => line.replace('7119', '7191'))
   const twice = (lines: readonly string[]) => told('0.4', [cloudConfig(lines), cloudConfig(lines)])
 
-  expect(twice(addresses)).toEqual([`flawed-document m2: ${WORKS}`])
+  expect(twice(addresses)).toEqual([`user-data-error m2: ${WORKS}`])
   expect(twice(['name: node', ...GOOD])).toEqual([`duplicate-name m2: ${WORKS}`])
   expect(twice(GOOD.slice(0, 1))).toEqual([`unreachable-peer-address m1+m2: ${WORKS}`])
   expect(told('0.4', [cloudConfig(GOOD), cloudConfig(wrong)])).toEqual([
@@ -90,12 +90,12 @@ test('cloud-configs that keep machines apart: no token, one name, a misspelt tok
 test.each([
   [
     'nothing enables the unit',
-    'flawed-document',
+    'user-data-error',
     butane([...PEERS, `--discovery=${NEW}`], 'mask: false'),
   ],
   [
     'a flag and a variable say the same',
-    'flawed-document',
+    'user-data-error',
     butane([...PEERS, `--discovery=${NEW}`, '--data-dir=/srv/etcd']),
   ],
   [
@@ -105,7 +105,7 @@ test.each([
   ],
   [
     'the address is foreign',
-    'foreign-address',
+    'address-not-local',
     butane(['--listen-peer-urls=http://203.0.113.7:2380']),
   ],
   ['the token is unknown', 'unknown-token', butane([...PEERS, `--discovery=${OLD}`])],

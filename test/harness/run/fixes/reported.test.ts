@@ -20,7 +20,7 @@ const again = (second: number, ...numbers: readonly number[]): readonly At[] =>
 const MEMBERS: readonly Reported[] = [
   [
     'two began anew without their disks, and the third came back',
-    'founded-twice m2+m3',
+    'rebootstrapped m2+m3',
     3,
     [
       ...THREE,
@@ -33,7 +33,7 @@ const MEMBERS: readonly Reported[] = [
   ],
   [
     'one was forced to go alone, and the others came back with old data',
-    'forced-apart m1',
+    'force-new-cluster-split m1',
     3,
     [
       ...THREE,
@@ -46,7 +46,7 @@ const MEMBERS: readonly Reported[] = [
   ],
   [
     'two were added at once',
-    'addition-refused m3',
+    'member-add-rejected m3',
     3,
     [
       [0, start(1, [1])],
@@ -58,13 +58,13 @@ const MEMBERS: readonly Reported[] = [
   ],
   [
     'a living one was to go before the dead one',
-    'removal-refused m3+m2',
+    'member-remove-rejected m3+m2',
     3,
     [...THREE, [9, wiped('m3')], [15, etcdctl('member remove $m2')]],
   ],
   [
     'a newcomer has the name of another one',
-    'name-twice m4',
+    'duplicate-name-in-initial-cluster m4',
     4,
     [
       ...THREE,
@@ -100,7 +100,7 @@ const MEMBERS: readonly Reported[] = [
   ],
   [
     'an old copy of a disk was put back',
-    'old-disk m3',
+    'stale-data-dir m3',
     3,
     [
       ...THREE,
@@ -140,7 +140,7 @@ const MEMBERS: readonly Reported[] = [
   ],
   [
     'all lost their disks, and were told to join',
-    'nobody-founds m1+m2',
+    'no-bootstrap-member m1+m2',
     2,
     [
       ...founded(1, 2),
@@ -161,7 +161,7 @@ const MEMBERS: readonly Reported[] = [
   ],
   [
     'names lead nowhere',
-    'unknown-name m1+m2',
+    'dns-failure m1+m2',
     2,
     [1, 2].map((number) => {
       const env = { ETCD_INITIAL_ADVERTISE_PEER_URLS: `http://etcd${number}:2380` }
@@ -179,7 +179,7 @@ const ELSEWHERE = { ETCD_LISTEN_PEER_URLS: 'http://0.0.0.0:2381' }
 const FOUNDERS: readonly Reported[] = [
   [
     'two lists have https for a member, and its own has http',
-    'founders-disagree m2+m1+m3',
+    'bootstrap-mismatch m2+m1+m3',
     3,
     [1, 2, 3].map((number) => [
       number,
@@ -188,7 +188,7 @@ const FOUNDERS: readonly Reported[] = [
   ],
   [
     'two began without the third, whose list has all',
-    'founded-apart m3',
+    'bootstrapped-separately m3',
     3,
     [1, 2, 3].map((number) => [number, start(number, number < 3 ? [1, 2] : [1, 2, 3])]),
   ],
@@ -219,7 +219,7 @@ const FOUNDERS: readonly Reported[] = [
 const CLIENTS: readonly Reported[] = [
   [
     'a key is read by the other API',
-    'other-key-space m1',
+    'wrong-api-version m1',
     1,
     [
       [5, etcdctl('put /a 1')],
@@ -228,7 +228,7 @@ const CLIENTS: readonly Reported[] = [
   ],
   [
     'the same the other way',
-    'other-key-space m1',
+    'wrong-api-version m1',
     1,
     [
       [5, put()],
@@ -246,7 +246,7 @@ const CLIENTS: readonly Reported[] = [
       [8, etcdctl('get /a --rev=2')],
     ],
   ],
-  ['a lease is over', 'lease-ended m1', 1, [[5, etcdctl('put /a 1 --lease=123abc')]]],
+  ['a lease is over', 'lease-expired m1', 1, [[5, etcdctl('put /a 1 --lease=123abc')]]],
   [
     'a value is too large',
     'request-too-large m1',
@@ -297,7 +297,7 @@ describe('reported in public', () => {
       [0, start(4, [4], {}, ['stray'])],
       [0, start(5, [5], { ETCD_LISTEN_CLIENT_URLS: 'http://0.0.0.0:2380' })],
     ]
-    const names = ['port-taken m5', 'stray-word m4']
+    const names = ['address-in-use m5', 'unexpected-argument m4']
     const values = ['wrong-value m1', 'wrong-value m2', 'wrong-value m3']
 
     expect([...told(bareWorld(5, wrong))].sort()).toEqual(
@@ -312,7 +312,7 @@ describe('reported in public', () => {
     })
 
     expect(told(bareWorld(3, [...steps, [20, put()]]))).toEqual([
-      `founders-disagree m2+m1+m3: ${WORKS}`,
+      `bootstrap-mismatch m2+m1+m3: ${WORKS}`,
       `v2-api-off m1: ${WORKS}`,
     ])
   })

@@ -51,13 +51,13 @@ describe('members of etcd 3.4', () => {
     ],
     [
       'a new member founds a cluster of its own',
-      'founded-apart m4',
+      'bootstrapped-separately m4',
       4,
       [...THREE, [9, add('m4')], [10, start(4, [1, 2, 3, 4])]],
     ],
     [
       'a new member has a list with one too many',
-      'lists-differ m4',
+      'initial-cluster-mismatch m4',
       5,
       [...THREE, [9, add('m4')], [10, start(4, [1, 2, 3, 4, 5], EXISTING)]],
     ],
@@ -69,13 +69,13 @@ describe('members of etcd 3.4', () => {
     ],
     [
       'a dead member is still on the list when another is added',
-      'addition-refused m3',
+      'member-add-rejected m3',
       4,
       [...THREE, [9, wiped('m3')], [14, add('m4')], [15, start(4, [1, 2, 3, 4], EXISTING)]],
     ],
     [
       'one is forced to a new cluster while the others live',
-      'forced-apart m3',
+      'force-new-cluster-split m3',
       3,
       [
         ...THREE,
@@ -110,13 +110,13 @@ describe('members of etcd 3.4', () => {
     ],
     [
       'everybody joins and nobody founds',
-      'nobody-founds m1+m2',
+      'no-bootstrap-member m1+m2',
       2,
       [1, 2].map((number) => [number, start(number, [1, 2], EXISTING)]),
     ],
     [
       'a member is started beside its log',
-      'other-directory m2',
+      'wrong-data-dir m2',
       2,
       [...founded(1, 2), [9, { kill: 'm2' }], [11, start(2, [1, 2], { ETCD_DATA_DIR: '/other' })]],
     ],
@@ -138,7 +138,7 @@ describe('members of etcd 3.4', () => {
     ],
     [
       'founders have different tokens',
-      'founders-disagree m2+m1',
+      'bootstrap-mismatch m2+m1',
       2,
       [0, 1].map((second) => [
         second,
@@ -171,7 +171,7 @@ describe('members of etcd 3.4', () => {
       [8, { skew: { machine: 'm1', by: '1h' } }],
     ])
 
-    expect(told(world)).toEqual(['wrong-clock m1: not tried'])
+    expect(told(world)).toEqual(['clock-skew m1: not tried'])
   })
 
   test('what an operator means to do is no trouble', () => {
@@ -222,11 +222,11 @@ test('refused settings are put into words, and mended', () => {
       ...[
         'name-not-listed m1',
         'addresses-differ m2',
-        'foreign-address m3',
-        'name-to-listen-on m4',
+        'address-not-local m3',
+        'hostname-in-listen-url m4',
       ],
-      ...['not-advertised m5', 'unknown-flag m1', 'flag-and-variable m2', 'election-too-soon m3'],
-      ...['two-ways-to-begin m4', 'no-certificate m5'],
+      ...['not-advertised m5', 'unknown-flag m1', 'flag-and-variable m2', 'election-timeout-too-short m3'],
+      ...['conflicting-bootstrap-flags m4', 'no-certificate m5'],
     ]
       .map((name) => `${name}: ${WORKS}`)
       .sort(),

@@ -47,7 +47,7 @@ const MARKS: ReadonlyMap<string, string> = new Map([
   ['pre-candidate', 'asks'],
 ])
 
-test.each(['new-cluster', 'forgotten-vote', 'reboot-leader'])(
+test.each(['new-cluster', 'vote-lost-on-restart', 'reboot-leader'])(
   'machines are drawn as the engine knows them: %s',
   (name) => {
     const { pictures } = filmOfStory(name)
@@ -74,7 +74,7 @@ test.each(['new-cluster', 'forgotten-vote', 'reboot-leader'])(
 )
 
 test('a broken rule names its machines and what led to it', () => {
-  const [first] = filmOfStory('forgotten-vote').breaches
+  const [first] = filmOfStory('vote-lost-on-restart').breaches
 
   expect(first).toMatchObject({ short: 'two leaders in term 1', machines: ['m2', 'm3'] })
   expect(first?.causes.slice(-2).map(({ say }) => say)).toEqual([
@@ -84,7 +84,7 @@ test('a broken rule names its machines and what led to it', () => {
 })
 
 test('clients say what they hold: once two have the same lock', () => {
-  const { pictures } = filmOfStory('two-bosses')
+  const { pictures } = filmOfStory('two-election-winners')
 
   const words = pictures.map(({ actors }) => `${actors.A?.word}, ${actors.B?.word}`)
   expect([...new Set(words.slice(words.indexOf('has the lock, wants the lock')))]).toEqual([

@@ -19,7 +19,7 @@ const isNamedBy = (one: Start, other: Start): boolean =>
 
 /** Founders that name each other and do not agree on the whole list or on `--initial-cluster-token`. */
 export const bootstrapMismatch: DiagnosisRule = {
-  names: ['founders-disagree'],
+  names: ['bootstrap-mismatch'],
   detect(facts, symptoms) {
     const founders = facts.starts.filter(
       ({ founded, end, config }) =>
@@ -55,7 +55,7 @@ function disagreement(facts: RunFacts, symptoms: readonly Symptom[], founders: F
   const names = sayNames(all.map(({ machine }) => machine))
   const lineages = new Set(all.map(({ lineage }) => lineage))
   return {
-    name: 'founders-disagree',
+    name: 'bootstrap-mismatch',
     machine: least.machine,
     also: [most, ...all].map(({ machine }) => machine),
     at: least.at,

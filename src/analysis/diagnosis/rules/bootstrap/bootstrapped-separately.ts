@@ -6,7 +6,7 @@ import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /** Somebody who was added began a cluster of the same people instead. */
 export const bootstrappedSeparately: DiagnosisRule = {
-  names: ['founded-apart'],
+  names: ['bootstrapped-separately'],
   detect(facts, symptoms) {
     const main = mainLineage(facts)
     const urls = membersOf(facts, main).map(({ url }) => url)
@@ -28,7 +28,7 @@ export const bootstrappedSeparately: DiagnosisRule = {
     return apart.map((start, place): Finding => {
       const { machine, config, lineage, at, seq } = start
       return {
-        name: 'founded-apart',
+        name: 'bootstrapped-separately',
         machine,
         at,
         seq,

@@ -5,7 +5,7 @@ import { endings, on } from '../../symptom.ts'
 
 /** Everybody joins, and nobody founds. */
 export const noBootstrapMember: DiagnosisRule = {
-  names: ['nobody-founds'],
+  names: ['no-bootstrap-member'],
   detect(facts, symptoms) {
     const { starts, lostDisks } = facts
     const joiners = endings(symptoms).filter(({ start }) => start.config.begins === 'existing')
@@ -20,7 +20,7 @@ export const noBootstrapMember: DiagnosisRule = {
     const flags = { 'initial-cluster-state': 'new' }
     return [
       {
-        name: 'nobody-founds',
+        name: 'no-bootstrap-member',
         machine: first.machine,
         also: machines,
         at: first.start.at,

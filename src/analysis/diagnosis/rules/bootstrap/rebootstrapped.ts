@@ -10,7 +10,7 @@ import { formatTime } from '../../text.ts'
 
 /** A member without its disk founds the cluster that it was in once more, and keeps no promise. */
 export const rebootstrapped: DiagnosisRule = {
-  names: ['founded-twice'],
+  names: ['rebootstrapped'],
   detect(facts, symptoms) {
     const all = foundedAgain(facts).toSorted((a, b) => (a.start.machine < b.start.machine ? -1 : 1))
     const lineages = new Set(all.map(({ start }) => start.lineage))
@@ -30,7 +30,7 @@ function findingOf(
   const { machine, at, seq, lineage, id } = start
   const machines = [...new Set(all.map((one) => one.start.machine))]
   const isOne = machines.length === 1
-  const common = { name: 'founded-twice', machine, also: machines, at, seq }
+  const common = { name: 'rebootstrapped', machine, also: machines, at, seq }
   const explains = symptoms.filter(
     (one) => one.kind === 'violated' || machines.includes(one.machine),
   )

@@ -37,12 +37,12 @@ const unheardCalls =
 
 /** A client outside calls an etcd that hears its own machine only. */
 export const listensToItself: DiagnosisRule = {
-  names: ['listens-to-itself'],
+  names: ['listens-on-loopback'],
   detect: unheardCalls(({ machine, asked, places, flags }) => {
     if (!places.some(isHidden) || asked.via === machine) return undefined
     const written = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`)
     return {
-      name: 'listens-to-itself',
+      name: 'listens-on-loopback',
       sentence: `The etcd of ${machine} listens on ${places.join(', ')}: it can only be reached from ${machine} itself, not from ${asked.via}.`,
       remedyParams: [flags],
       remedy: `Start it with ${written.join(' and ')}.`,
@@ -52,11 +52,11 @@ export const listensToItself: DiagnosisRule = {
 
 /** A program on the machine itself, such as fleet, calls an etcd that listens on another address only. */
 export const listensElsewhere: DiagnosisRule = {
-  names: ['listens-elsewhere'],
+  names: ['listen-address-mismatch'],
   detect: unheardCalls(({ machine, asked, places, flags }) => {
     if (!isLoopback(asked.url)) return undefined
     return {
-      name: 'listens-elsewhere',
+      name: 'listen-address-mismatch',
       sentence: `The etcd of ${machine} listens for clients on ${places.join(', ')} only: whoever calls ${placeOf(asked.url)} on ${machine} itself, as fleet and etcdctl do, is refused.`,
       remedyParams: [flags],
       remedy: `Let it listen on all addresses: listen-client-urls=${flags['listen-client-urls']}.`,

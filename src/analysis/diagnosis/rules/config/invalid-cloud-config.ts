@@ -13,7 +13,7 @@ export const invalidCloudConfig: DiagnosisRule = {
     const problems = facts.events.flatMap(({ machine, seq, event }) => {
       const isInvalid =
         event.kind === 'config.rejected' ||
-        (event.kind === 'config.flawed' && LEFT_OUT.has(event.code))
+        (event.kind === 'config.warning' && LEFT_OUT.has(event.code))
       return isInvalid && machine !== null ? [{ machine, seq, event }] : []
     })
     return oncePerMachine(problems).map(({ machine, seq, event }) => ({
@@ -50,7 +50,7 @@ function explainedBy(
   if (flaws.some((one) => one.machine === machine && one.code.endsWith('_OTHER_ETCD'))) return []
   // An ignored setting does not prevent a unit from starting.
   const isSetting =
-    event.kind === 'config.flawed' && /^coreos\.(?!units)/.test(String(event.data.path))
+    event.kind === 'config.warning' && /^coreos\.(?!units)/.test(String(event.data.path))
   return bootSymptoms(symptoms, machine).filter(({ kind }) => kind !== 'not-started' || !isSetting)
 }
 

@@ -22,7 +22,7 @@ function diagnose(
   symptoms: readonly Symptom[],
   { machine, seq, event }: Recorded,
 ): readonly Finding[] {
-  if (event.kind !== 'config.flawed' || machine === null) return []
+  if (event.kind !== 'config.warning' || machine === null) return []
   if (event.code === 'BUTANE_UNKNOWN_VARIABLE')
     return [unknownVariable(facts, symptoms, machine, seq, event)]
   if (event.code !== 'CLOUD_CONFIG_EMPTY_ADDRESS') return []

@@ -22,7 +22,7 @@ function diagnose(
   symptoms: readonly Symptom[],
   { machine, seq, event }: Recorded,
 ): readonly Finding[] {
-  if (event.kind !== 'config.flawed' || machine === null) return []
+  if (event.kind !== 'config.warning' || machine === null) return []
   const document = DOCUMENTS.get(event.code)
   if (document === undefined) return []
   return [

@@ -29,7 +29,7 @@ function subjectsOf({ data }: Flaw): readonly string[] {
 
 /** What `validate` knows of a document whose etcd has trouble: of several flaws the one that matters. */
 export const flawedDocument: DiagnosisRule = {
-  names: ['flawed-document'],
+  names: ['user-data-error'],
   hasNotes: true,
   detect(facts, symptoms) {
     const machines = new Set(facts.flaws.map(({ machine }) => machine))
@@ -53,7 +53,7 @@ export const flawedDocument: DiagnosisRule = {
       const { message, hint } = describeWarning(flaw)
       return [
         {
-          name: 'flawed-document',
+          name: 'user-data-error',
           machine,
           at,
           seq,
@@ -82,7 +82,7 @@ function unread(facts: RunFacts, machine: string): readonly Finding[] {
   const { message, hint } = describeWarning(flaw)
   const sentence = `Line ${line} of ${machine}'s user-data: ${message}`
   const common = {
-    name: 'flawed-document',
+    name: 'user-data-error',
     machine,
     at,
     seq,

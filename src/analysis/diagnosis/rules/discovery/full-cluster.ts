@@ -17,7 +17,7 @@ export const fullCluster: DiagnosisRule = {
     const refusals = v2Refusals(events)
     const v2Machines = new Set(refusals.map(({ machine }) => machine))
     const standbys = events.flatMap(({ machine, seq, event }) => {
-      const isFull = event.kind === 'discovery.refused' && event.reason === 'cluster-full'
+      const isFull = event.kind === 'discovery.failed' && event.reason === 'cluster-full'
       return isFull && machine !== null && !v2Machines.has(machine) ? [{ machine, seq }] : []
     })
     const members = new Set(events.filter(isServing).map(({ machine }) => machine))

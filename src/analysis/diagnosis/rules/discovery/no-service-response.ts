@@ -92,7 +92,7 @@ function lastFailure({ events }: RunFacts, start: Start): Failed | undefined {
       machine === start.machine &&
       seq > start.seq &&
       ((event.kind === 'http.failed' && event.to.startsWith('discovery')) ||
-        (event.kind === 'http.answered' && event.from.startsWith('discovery'))),
+        (event.kind === 'http.responded' && event.from.startsWith('discovery'))),
   )?.event
   return last?.kind === 'http.failed' ? last : undefined
 }

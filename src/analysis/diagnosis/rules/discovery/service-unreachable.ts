@@ -43,7 +43,7 @@ function refusals(events: readonly Recorded[]): readonly Unreached[] {
       const { failure } = event
       failures.set(machine, [...(failures.get(machine) ?? []), { seq, failure }])
     }
-    if (event.kind !== 'discovery.refused' || event.reason !== 'service-unreachable') continue
+    if (event.kind !== 'discovery.failed' || event.reason !== 'service-unreachable') continue
     found.push({ machine, refusedAt: seq, failures: failures.get(machine) ?? [] })
   }
   return found

@@ -6,7 +6,7 @@ import { formatTime } from '../../text.ts'
 
 /** One member struck the others off while they lived. */
 export const forceNewCluster: DiagnosisRule = {
-  names: ['forced-alone', 'forced-apart'],
+  names: ['force-new-cluster-single', 'force-new-cluster-split'],
   detect: (facts, symptoms) =>
     facts.starts.flatMap((start): readonly Finding[] => {
       const { machine, at, seq, config, lineage } = start
@@ -24,7 +24,7 @@ export const forceNewCluster: DiagnosisRule = {
       if (gone.length === 0) {
         return [
           {
-            name: 'forced-alone',
+            name: 'force-new-cluster-single',
             machine,
             at,
             seq,
@@ -41,7 +41,7 @@ export const forceNewCluster: DiagnosisRule = {
       const isReturn = ended.every((one) => one.at > at)
       return [
         {
-          name: 'forced-apart',
+          name: 'force-new-cluster-split',
           machine,
           at,
           seq,

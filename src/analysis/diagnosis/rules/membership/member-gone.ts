@@ -7,7 +7,7 @@ import { bringBack, formatMissing } from './missing-members.ts'
 
 /** Somebody asks a member that is gone, while the others go on. */
 export const memberGone: DiagnosisRule = {
-  names: ['member-gone', 'cut-off'],
+  names: ['member-gone', 'partitioned'],
   detect: (facts, symptoms) =>
     symptoms.flatMap((symptom): readonly Finding[] => {
       if (symptom.kind !== 'unanswered') return []
@@ -18,7 +18,7 @@ export const memberGone: DiagnosisRule = {
       const moves = [{ kind: 'heal' } as const, ...bringBack(facts, missing)]
       return [
         {
-          name: why === 'cut-off' ? 'cut-off' : 'member-gone',
+          name: why === 'partitioned' ? 'partitioned' : 'member-gone',
           machine,
           at,
           seq,

@@ -33,7 +33,7 @@ type Absence =
       readonly why:
         | 'other-cluster'
         | 'disk-lost'
-        | 'cut-off'
+        | 'partitioned'
         | 'moved'
         | 'paused'
         | 'removed'
@@ -69,7 +69,7 @@ function formatAbsence(absence: Absence, isPlural: boolean): string {
       return isPlural
         ? `lost their disks at ${since} and have been strangers since`
         : `lost its disk at ${since} and has been a stranger since`
-    case 'cut-off':
+    case 'partitioned':
       return `${has} been cut off since ${since}`
     case 'moved':
       return `${has} been at another address than the list says since ${since}`
@@ -96,7 +96,7 @@ export function bringBack(
 ): readonly Intervention[] {
   const last = starts.findLast((start) => start.machine === machine)
   if (why === 'paused') return [{ kind: 'resume', machine }]
-  if (why === 'cut-off') return []
+  if (why === 'partitioned') return []
   const boot = { kind: 'boot', machine } as const
   return last?.byHand == null ? [boot] : [boot, startAgain(last)]
 }

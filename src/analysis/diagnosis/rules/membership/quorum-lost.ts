@@ -62,7 +62,7 @@ function remedyOf(facts: RunFacts, lineage: string, { present, missing, needed }
       ? lostForGood(facts, survivor, first)
       : beginWithOne(facts, survivor, [...present.slice(1), ...lastOf(facts, lost)])
   }
-  const back = missing.filter(({ why }) => isOneOf(why, 'off', 'stopped', 'paused', 'cut-off'))
+  const back = missing.filter(({ why }) => isOneOf(why, 'off', 'stopped', 'paused', 'partitioned'))
   const isEnough = present.length + back.length >= needed
   if (back.length > 0 && isEnough) return returning(facts, back)
   const moved = missing.filter(({ why }) => why === 'moved')

@@ -6,7 +6,7 @@ import { formatTime } from '../../text.ts'
 
 /** A fault of the network keeps somebody from everybody else. */
 export const partitioned: DiagnosisRule = {
-  names: ['cut-off'],
+  names: ['partitioned'],
   detect: (facts, symptoms) =>
     endings(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
       // Whoever is cut off from the discovery service alone has a trouble of its own name.
@@ -19,7 +19,7 @@ export const partitioned: DiagnosisRule = {
       others.delete(machine)
       return [
         {
-          name: 'cut-off',
+          name: 'partitioned',
           machine,
           ...first,
           sentence: `${machine} has been cut off from ${sayNames([...others])} since ${formatTime(first.at)}.`,

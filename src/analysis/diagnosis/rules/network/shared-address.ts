@@ -7,7 +7,7 @@ import { isConnectivitySymptom, on } from '../../symptom.ts'
 
 /** Several machines have one address, or give out that of another one. */
 export const sharedAddress: DiagnosisRule = {
-  names: ['shared-address', 'foreign-address'],
+  names: ['shared-address', 'address-not-local'],
   detect(facts, symptoms) {
     const { starts, addresses } = facts
     const machines = [...new Set(starts.map(({ machine }) => machine))]
@@ -48,7 +48,7 @@ export const sharedAddress: DiagnosisRule = {
       return [
         {
           ...common,
-          name: 'foreign-address',
+          name: 'address-not-local',
           machine: strangers[0] ?? '',
           also: strangers,
           sentence: `${sayNames(strangers)} ${strangers.length === 1 ? 'gives' : 'give'} out ${host} as ${strangers.length === 1 ? 'its' : 'their'} peer address, and that is ${owner}.`,

@@ -9,7 +9,7 @@ import { formatTime } from '../../text.ts'
 
 /** A member runs on files that it has not written: another one's, its own of long ago, or damaged ones. */
 export const badDataDir: DiagnosisRule = {
-  names: ['old-disk', 'damaged-disk', 'copied-disk'],
+  names: ['stale-data-dir', 'damaged-disk', 'copied-disk'],
   detect(facts, symptoms) {
     const most = mostAreOld(facts, symptoms)
     return most === undefined ? ofEach(facts, symptoms) : [most]
@@ -28,7 +28,7 @@ function mostAreOld(facts: RunFacts, symptoms: readonly Symptom[]): Finding | un
   const [machine, { at, seq }] = first
   const witness = running.find((one) => !machines.includes(one.machine))
   const common = {
-    name: 'old-disk',
+    name: 'stale-data-dir',
     machine,
     also: machines,
     at,
@@ -77,7 +77,7 @@ const ofEach: DiagnosisRule['detect'] = (facts, symptoms) =>
       return [
         {
           ...common,
-          name: 'old-disk',
+          name: 'stale-data-dir',
           sentence: `${machine} got an old copy of its disk back at ${formatTime(at)}: it has forgotten what it has agreed to since that copy was made, and the others rely on it.`,
           remedyParams: [isOnList],
           remedy: `Never put a copy back beside members that live. ${anew}`,

@@ -120,7 +120,7 @@ export function onLeaseTimer(server: ApiMember, system: System): void {
   for (const { id } of due.slice(0, MOST_ENDS)) {
     calls.ending.set(id, now)
     const { name } = server.config
-    tellRoutine(system, { kind: 'lease.overdue', name, lease: id, clockUs: now })
+    tellRoutine(system, { kind: 'lease.expired', name, lease: id, clockUs: now })
     const operation = { kind: 'lease-revoke', request: { id } } as const
     const purpose = { kind: 'v3', task: { kind: 'end-lease', id } } as const
     const waiting = { exchange: 0, purpose, startedUs: now }

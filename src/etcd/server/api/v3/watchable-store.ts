@@ -58,7 +58,7 @@ function tellBegan(
   const { name } = config
   const { revision } = backend.keys
   const wanted = { key, rangeEnd, next, isWithoutPuts, isWithoutDeletes }
-  tellRoutine(system, { kind: 'watcher.began', name, watcher, revision, ...wanted })
+  tellRoutine(system, { kind: 'watcher.started', name, watcher, revision, ...wanted })
 }
 
 /** The rounds are counted from the start of the process. */
@@ -100,7 +100,7 @@ function tellRevision(
   }
   for (const [number, own] of told) tellChanges(server, number, own, revision, system)
   const { name } = server.config
-  tellRoutine(system, { kind: 'watcher.current', name, watcher: null, revision })
+  tellRoutine(system, { kind: 'watcher.synced', name, watcher: null, revision })
 }
 
 /** Source: etcd v3.4.23, etcdserver/api/v3rpc/watch.go, sendLoop. */
@@ -116,7 +116,7 @@ function tellChanges(
   const call = calls.streams.get(watcher?.exchange ?? 0)?.call
   if (watcher === undefined || call === undefined) return
   calls.heard.add(number)
-  tellRoutine(system, { kind: 'watcher.told', name: config.name, watcher: number, changes })
+  tellRoutine(system, { kind: 'watcher.notified', name: config.name, watcher: number, changes })
   const events = changes.map((change) => ({
     type: change.isDelete ? 1 : 0,
     kv: change,
@@ -181,7 +181,7 @@ export function onHistoryTimer(server: ApiMember, system: System): void {
     calls.late.delete(number)
     const { name } = server.config
     const { revision } = keys
-    tellRoutine(system, { kind: 'watcher.current', name, watcher: number, revision })
+    tellRoutine(system, { kind: 'watcher.synced', name, watcher: number, revision })
   }
   if (calls.late.size > 0) armRound(server, system)
 }

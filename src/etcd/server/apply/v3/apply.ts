@@ -74,7 +74,7 @@ function tellChanged(
   let from = changes.length
   while (revision > before && changes[from - 1]?.modRevision === revision) from -= 1
   const { name } = config
-  tellRoutine(system, { kind: 'keys.changed', name, revision, changes: changes.slice(from), ends })
+  tellRoutine(system, { kind: 'kv.changed', name, revision, changes: changes.slice(from), ends })
 }
 
 /** Generic, so that the compiler sees that operation and carrier belong together. */

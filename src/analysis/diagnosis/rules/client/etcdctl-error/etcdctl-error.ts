@@ -34,7 +34,7 @@ const PATTERNS: readonly ErrorPattern[] = [
   {
     words: /user name is empty|permission denied/,
     describe: (_, command) => ({
-      name: 'not-allowed',
+      name: 'permission-denied',
       sentence: `"${commandOf(command)}" comes without a user that may do it, and "auth enable" has made etcd ask for one.`,
       remedy: 'Write --user=NAME:PASSWORD, and give that user a role that reaches the key.',
       fixes: [],
@@ -56,7 +56,7 @@ const PATTERNS: readonly ErrorPattern[] = [
       const { args } = command
       const lease = 'cure:lease'
       return {
-        name: 'lease-ended',
+        name: 'lease-expired',
         sentence: `"${commandOf(command)}" names a lease that is over: nobody renewed it in time, and its keys went with it.`,
         remedy:
           'Take a new one ("etcdctl lease grant SECONDS"), renew it ("etcdctl lease keep-alive"), and let it live for longer than an election and a pause of your program.',
@@ -82,9 +82,9 @@ function leaseFixes(
 export const etcdctlError: DiagnosisRule = {
   names: [
     'request-too-large',
-    'not-allowed',
+    'permission-denied',
     'listed-already',
-    'lease-ended',
+    'lease-expired',
     'database-full',
     'compacted-revision',
   ],

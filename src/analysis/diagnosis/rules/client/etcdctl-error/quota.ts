@@ -46,7 +46,7 @@ function writtenBytes({ events }: RunFacts): { readonly all: number; readonly li
   const latest = new Map<string, number>()
   let all = 0
   for (const { event } of events) {
-    if (event.kind === 'intervention.applied' && event.does.kind === 'etcdctl') {
+    if (event.kind === 'action.applied' && event.does.kind === 'etcdctl') {
       const { id, args, input } = event.does
       const [verb, key = '', value = input] = args.filter((arg) => !arg.startsWith('-'))
       if (verb === 'put' || verb === 'del') {
@@ -54,7 +54,7 @@ function writtenBytes({ events }: RunFacts): { readonly all: number; readonly li
       }
     }
     const done =
-      event.kind === 'etcdctl.ended' && event.code === 0 ? asked.get(event.id) : undefined
+      event.kind === 'etcdctl.exited' && event.code === 0 ? asked.get(event.id) : undefined
     if (done === undefined) continue
     all += done.size
     latest.set(done.key, done.size)

@@ -6,7 +6,7 @@ import { type CommandFinding, retyped } from '../../../fixes/retry-command.ts'
 /** At least so many revisions exist: each write that a client was told of makes one. */
 export const revisionOf = ({ events }: RunFacts): number =>
   events.filter(
-    ({ event }) => event.kind === 'etcdctl.ended' && event.code === 0 && event.output === 'OK\n',
+    ({ event }) => event.kind === 'etcdctl.exited' && event.code === 0 && event.output === 'OK\n',
   ).length + 1
 
 /** A command names a revision that is forgotten, or one that has not come yet. */

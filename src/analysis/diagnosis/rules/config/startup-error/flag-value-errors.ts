@@ -56,7 +56,7 @@ export const FLAG_VALUE_PATTERNS: readonly ErrorPattern[] = [
     describe({ machine, byHand }, [, word = '']) {
       const args = byHand?.args.filter((arg) => arg !== word) ?? []
       return {
-        name: 'stray-word',
+        name: 'unexpected-argument',
         sentence: `The word "${word}" stands alone on the command line of the etcd of ${machine}, which takes nothing but options.`,
         remedy: `Leave it out, or write it behind the option that it belongs to, in quotes if it has blanks.`,
         fixes: byHand === null ? [] : [inTurn([[{ ...byHand, args }]])],

@@ -50,7 +50,7 @@ const PATTERNS: readonly ErrorPattern[] = [
       const clients = config?.clientListen.filter((one) => hostOf(one) === hostOf(place)) ?? []
       const more = clients.map((one) => `http://0.0.0.0:${portOf(one)}`)
       return {
-        name: 'foreign-address',
+        name: 'address-not-local',
         sentence: `${machine} is to listen on ${hostOf(place)}, ${why}: it has ${own}.`,
         remedyParams: [flag, url],
         remedy: `Start it with --${flag}=${url}; what others call is said by the flags with "advertise".`,
@@ -65,7 +65,7 @@ const PATTERNS: readonly ErrorPattern[] = [
     words: /listen tcp (\S+): bind: address already in use/,
     describe: ({ machine, config }, [, place = '']) => ({
       ...(isForBoth(config, portOf(place)) ? { flags: CLIENT_PORT } : {}),
-      name: 'port-taken',
+      name: 'address-in-use',
       sentence: isForBoth(config, portOf(place))
         ? `The etcd of ${machine} is to listen on port ${portOf(place)} both for clients and for other members.`
         : `Another program of ${machine} listens on port ${portOf(place)} already, most likely an etcd that was started before.`,
@@ -198,7 +198,7 @@ const PATTERNS: readonly ErrorPattern[] = [
       const { machine, facts } = refused
       if (peers.length === 0 && facts.starts[0]?.machine === machine) {
         return {
-          name: 'nobody-founds',
+          name: 'no-bootstrap-member',
           isProven: false,
           sentence: `${machine} was given peers to join (${given(refused, 'peers')}), and no member runs anywhere: in etcd 0.4 one machine has to begin without any.`,
           remedy: `Leave "peers" out on ${machine}, which then founds the cluster; the others join it.`,
@@ -217,7 +217,7 @@ const PATTERNS: readonly ErrorPattern[] = [
   {
     words: /multiple discovery or bootstrap flags are set/,
     describe: ({ machine }) => ({
-      name: 'two-ways-to-begin',
+      name: 'conflicting-bootstrap-flags',
       sentence: `${machine} is told its members twice: by --initial-cluster and by --discovery.`,
       remedy: 'Leave one of the two out.',
       flags: { discovery: null },
@@ -241,7 +241,7 @@ const PATTERNS: readonly ErrorPattern[] = [
   {
     words: /expected IP in URL for binding \((\S+)\)/,
     describe: ({ machine }, [, url = '']) => ({
-      name: 'name-to-listen-on',
+      name: 'hostname-in-listen-url',
       sentence: `${machine} is to listen on ${url}, and etcd listens on addresses only, not on names.`,
       remedyParams: [hostOf(url)],
       remedy: `Write 0.0.0.0 in place of ${hostOf(url)} in the flags with "listen"; those with "advertise" take names.`,
@@ -255,7 +255,7 @@ const PATTERNS: readonly ErrorPattern[] = [
     words:
       /--election-timeout\[(\d+)ms\] should be at least as 5 times as --heartbeat-interval\[(\d+)ms\]/,
     describe: ({ machine }, [, election, heartbeat = '']) => ({
-      name: 'election-too-soon',
+      name: 'election-timeout-too-short',
       sentence: `${machine} is to give a leader up after ${election} ms, and heartbeats come every ${heartbeat} ms.`,
       remedyParams: [heartbeat],
       remedy: `Start every member with --election-timeout=${Number(heartbeat) * 10}: ten heartbeats.`,
@@ -293,22 +293,22 @@ export const startupError: DiagnosisRule = {
   names: [
     'wrong-value',
     'full-disk',
-    'stray-word',
+    'unexpected-argument',
     'no-srv-record',
     'name-not-listed',
     'addresses-differ',
     'one-address-for-all',
-    'foreign-address',
-    'port-taken',
+    'address-not-local',
+    'address-in-use',
     'flag-and-variable',
     'not-advertised',
     'unknown-flag',
-    'nobody-founds',
+    'no-bootstrap-member',
     'no-peer-answers',
-    'two-ways-to-begin',
+    'conflicting-bootstrap-flags',
     'empty-address',
-    'name-to-listen-on',
-    'election-too-soon',
+    'hostname-in-listen-url',
+    'election-timeout-too-short',
     'no-config-file',
     'no-certificate',
   ],

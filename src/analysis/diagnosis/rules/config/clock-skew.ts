@@ -1,0 +1,31 @@
+import { saySpan } from '../../../../base/text/format-time.ts'
+import { seconds } from '../../../../base/time.ts'
+import type { DiagnosisRule } from '../../rule.ts'
+import { isRunning } from '../../symptom.ts'
+import { formatTime } from '../../text.ts'
+
+/** Lifetimes are counted by the leader's wall clock. */
+export const wrongClock: DiagnosisRule = {
+  names: ['clock-skew'],
+  detect(facts, symptoms) {
+    const early = symptoms.filter(({ kind }) => kind === 'short-lived')
+    const wrong = [...facts.skews]
+      .filter(([machine, { byUs }]) => Math.abs(byUs) >= seconds(1) && isRunning(facts, machine))
+      .sort(([, a], [, b]) => Math.abs(b.byUs) - Math.abs(a.byUs))
+    const [first] = wrong
+    if (early.length === 0 || first === undefined) return []
+    const [machine, { at, seq, byUs }] = first
+    return [
+      {
+        name: 'clock-skew',
+        machine,
+        at,
+        seq,
+        sentence: `The clock of ${machine} has been ${saySpan(Math.abs(byUs))} ${byUs > 0 ? 'ahead' : 'behind'} since ${formatTime(at)}, and the leader's clock says when a key's time is over.`,
+        remedy: `Let all machines ask one time server ("timedatectl set-ntp true"), and write the keys again.`,
+        explains: early,
+        fixes: [],
+      },
+    ]
+  },
+}
