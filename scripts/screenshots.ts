@@ -22,12 +22,12 @@ interface Picture {
 
 const PHONE = { width: 390, height: 760 }
 /** Without the dock: the machines and the sentence. */
-const FILM = { size: { width: 1000, height: 700 }, only: 'film' }
+const PLAYBACK = { size: { width: 1000, height: 700 }, only: 'film' }
 
 const PICTURES: readonly Picture[] = [
   { name: 'playground-light', steps: 4 },
   { name: 'playground-dark', steps: 4, isDark: true },
-  ...[1, 2, 3, 4, 5, 6, 7].map((steps) => ({ name: `playground/step-${steps}`, steps, ...FILM })),
+  ...[1, 2, 3, 4, 5, 6, 7].map((steps) => ({ name: `playground/step-${steps}`, steps, ...PLAYBACK })),
   { name: 'playground/split-brain', hash: '#s=split-brain', steps: 6 },
   { name: 'playground/thirty-machines', hash: '#s=thirty-machines', steps: 5 },
   { name: 'playground/two-election-winners', hash: '#s=two-election-winners', steps: 3 },
@@ -35,7 +35,7 @@ const PICTURES: readonly Picture[] = [
 ]
 
 /** What is left of the page in a picture of the film: neither buttons nor time. */
-const FILM_ONLY = `
+const PLAYBACK_ONLY = `
   .head, .time, .go, .dock, .now-line, .note { display: none !important }
   .page { display: block !important; height: 100dvh }
   .stage { height: 520px }
@@ -50,7 +50,7 @@ async function draw(browser: Browser, picture: Picture): Promise<void> {
     colorScheme: isDark === true ? 'dark' : 'light',
   })
   const font = ':root { --text: Inter, system-ui, sans-serif }'
-  await page.addStyleTag({ content: only === undefined ? font : font + FILM_ONLY })
+  await page.addStyleTag({ content: only === undefined ? font : font + PLAYBACK_ONLY })
   for (let step = 0; step < steps; step += 1) await page.keyboard.press('ArrowRight')
   const drawn = await page.screenshot()
   await sharp(drawn)

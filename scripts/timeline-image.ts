@@ -102,7 +102,7 @@ text { font: 13px ui-monospace, SFMono-Regular, Menlo, Consolas, monospace; fill
 
 /** Each step with its rows, one below the other. */
 function blocksOf(run: Run): readonly Block[] {
-  const rows = walkRows([...run.chronicle], run.story?.bound ?? [], [])
+  const rows = walkRows([...run.trace], run.story?.bound ?? [], [])
   const blocks: Block[] = []
   let y = TOP
   for (const [position, row] of rows.entries()) {

@@ -6,4 +6,4 @@
 
 export * from './index.ts'
 export { loadScenario } from './load-scenario.ts'
-export { packagedScenarios, packageVersion } from './package.ts'
+export { builtinScenarios, packageVersion } from './package.ts'

@@ -13,7 +13,7 @@ export function packageVersion(): string {
 }
 
 /** Names of the scenarios that come with the package, sorted. */
-export function packagedScenarios(): readonly string[] {
+export function builtinScenarios(): readonly string[] {
   const names = scenarioFiles(join(PACKAGE_FOLDER, 'scenarios')).map((file) =>
     file.replace(/\.ya?ml$/, ''),
   )

@@ -4,7 +4,7 @@ import { runScenario } from '../src/index.ts'
 import { loadScenario } from '../src/node.ts'
 import { erase } from '../src/world/runtime/programs.ts'
 import { World } from '../src/world/runtime/world.ts'
-import { DEAF, leaky, TOYS, toyBlueprint } from './world/runtime/toy.ts'
+import { DEAF, leaky, TOYS, toyWorldConfig } from './world/runtime/toy.ts'
 
 afterEach(() => {
   vi.restoreAllMocks()
@@ -47,7 +47,7 @@ describe('without clock and chance from outside', () => {
     ['Date.now', () => Date.now()],
   ])('a program that uses %s is caught', (what, readOutside) => {
     const programs = [...TOYS, erase(leaky(readOutside))]
-    const world = World.create(toyBlueprint('s'), DEAF, { programs })
+    const world = World.create(toyWorldConfig('s'), DEAF, { programs })
     world.apply({ kind: 'start', machine: 'a', program: 'leaky', env: {}, args: [] })
     forbidOutside()
 

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { posix } from 'node:path'
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { packagedScenarios } from '../src/node.ts'
+import { builtinScenarios } from '../src/node.ts'
 
 const README = readFileSync(new URL('../README.md', import.meta.url), 'utf8')
 const GUIDE = new URL('../docs/guide/', import.meta.url)
@@ -82,7 +82,7 @@ test('the guide names every story that comes with the package, and no other', ()
     [...(match[1] ?? '').matchAll(/`([a-z0-9-]+)`/g)].map((name) => name[1]),
   )
 
-  expect([...rows].sort()).toEqual(packagedScenarios())
+  expect([...rows].sort()).toEqual(builtinScenarios())
 })
 
 function foldersIn(path: string): string[] {

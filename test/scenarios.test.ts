@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest'
-import { judgeRun, type Run } from '../src/harness/run/run.ts'
-import { loadScenario, packagedScenarios, runScenario, Simulation, walkRun } from '../src/node.ts'
+import { evaluateRun, type Run } from '../src/harness/run/run.ts'
+import { loadScenario, builtinScenarios, runScenario, Simulation, renderWalkthrough } from '../src/node.ts'
 
 /** All of a run that another run can be compared by. */
 function historyOf(run: Run) {
   const { fingerprint, end, expectations, violations, registry } = run
-  return { fingerprint, end, expectations, violations, registry, events: [...run.chronicle] }
+  return { fingerprint, end, expectations, violations, registry, events: [...run.trace] }
 }
 
-describe.each(packagedScenarios())('%s', (name) => {
+describe.each(builtinScenarios())('%s', (name) => {
   const scenario = loadScenario(`scenarios/${name}.yaml`, name)
   let heard = 0
   const run = runScenario(scenario, {
@@ -22,13 +22,13 @@ describe.each(packagedScenarios())('%s', (name) => {
   })
 
   test('is told by its golden transcript', async () => {
-    const transcript = walkRun(run, { width: 80, explain: true })
+    const transcript = renderWalkthrough(run, { width: 80, explain: true })
 
     await expect(`${transcript.join('\n')}\n`).toMatchFileSnapshot(`golden/${name}.txt`)
   })
 
   test('is the same a second time with nobody listening, and when it is forked halfway', () => {
-    expect(heard).toBe(run.chronicle.length)
+    expect(heard).toBe(run.trace.length)
     const original = Simulation.start(scenario)
     const start = original.runUntil(scenario.endsAt / 2)
     const fork = original.fork()
@@ -36,7 +36,7 @@ describe.each(packagedScenarios())('%s', (name) => {
     for (const half of [fork, original]) {
       const rest = half.runUntil(scenario.endsAt)
       const end = { ...rest, events: start.events + rest.events }
-      expect(historyOf(judgeRun(half, end))).toEqual(historyOf(run))
+      expect(historyOf(evaluateRun(half, end))).toEqual(historyOf(run))
     }
   })
 

@@ -1,11 +1,11 @@
-import { type Blueprint, DEFAULT_NETWORK } from '../../src/world/runtime/config.ts'
+import { type WorldConfig, DEFAULT_NETWORK } from '../../src/world/runtime/config.ts'
 import { toyMachine } from '../../test/world/runtime/toy.ts'
 
 const MEMBERS = ['m1', 'm2', 'm3'].map((name, place) => ({ name, ip: `10.0.0.${place + 1}` }))
 const FOUNDERS = MEMBERS.map(({ name, ip }) => `${name}=http://${ip}:2380`).join(',')
 
 /** Three members of etcd 3.4 on bare machines, and nothing else ever happens. */
-export const IDLE_34: Blueprint = {
+export const IDLE_34: WorldConfig = {
   edition: '3.4',
   seed: 'bench',
   startUs: Date.UTC(2024, 0, 2, 3, 4, 5) * 1000,

@@ -2,7 +2,7 @@ import type { SimTime } from '../../src/base/time.ts'
 import { PACKET, rankOf } from '../../src/sim/kernel/event-priority.ts'
 import { EventQueue } from '../../src/sim/kernel/event-queue.ts'
 import { Fingerprint } from '../../src/sim/kernel/fingerprint.ts'
-import { Chance } from '../../src/sim/kernel/prng.ts'
+import { Prng } from '../../src/sim/kernel/prng.ts'
 import { runLoop, type StepResult } from '../../src/sim/kernel/run-loop.ts'
 import { budgetBenchmark, NO_BUDGET, type Result } from './budget.ts'
 import { calibrate, holdDelays } from './calibration.ts'
@@ -33,7 +33,7 @@ class Bouncing {
   readonly tally = new Float64Array(4)
   readonly fingerprint = new Fingerprint()
   private readonly queue = new EventQueue<Message>()
-  private readonly chance = new Chance('bench')
+  private readonly chance = new Prng('bench')
   private readonly streams = new Int32Array(NODES * NODES)
   private readonly ranks = new Int32Array(NODES * NODES)
   private readonly serials = new Int32Array(NODES * NODES)

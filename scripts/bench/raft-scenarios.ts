@@ -8,7 +8,7 @@ const IDLE_TICKS = 864_000
 const SWEEP_TICKS = 600
 const FAULT_EVERY = 20
 const FAULT_SALT = 0x5bd1e995
-const MOST_TICKS = 1_000_000
+const MAX_TICKS = 1_000_000
 
 /** Work that was done and what it cost. */
 export interface Work extends Counts {
@@ -52,7 +52,7 @@ class Nobody implements Client {
 const NOBODY = new Nobody()
 
 function elect(cluster: RaftCluster): number {
-  for (let count = 0; count < MOST_TICKS; count += 1) {
+  for (let count = 0; count < MAX_TICKS; count += 1) {
     const leader = cluster.stableLeader()
     if (leader >= 0) return leader
     cluster.tick()
@@ -117,7 +117,7 @@ class Proposer implements Client {
 
 function proposeAll(cluster: RaftCluster, client: Proposer): void {
   for (let count = 0; !client.isDone(cluster); count += 1) {
-    assert(count < MOST_TICKS, 'all proposals are applied in the end')
+    assert(count < MAX_TICKS, 'all proposals are applied in the end')
     cluster.tick()
   }
   for (let node = 1; node < cluster.size; node += 1) {

@@ -8,8 +8,8 @@ import { measureApart } from './subprocess.ts'
 
 const SIZES = [10, 30, 100, 300, 1000]
 /** Budgets of the largest group: CPU seconds, MB, and events per second against those of a hundred. */
-const MOST_SECONDS = 20
-const MOST_MEGABYTES = 1000
+const MAX_SECONDS = 20
+const MAX_MEGABYTES = 1000
 const LEAST_SHARE = 0.5
 
 interface Measured {
@@ -29,7 +29,7 @@ function measure(machines: number): Measured {
   simulation.runUntil(scenario.endsAt)
   const spent = cpuSeconds() - started
   let joinsAttempted = 0
-  for (const { event } of simulation.chronicle) {
+  for (const { event } of simulation.trace) {
     if (event.kind === 'cluster.join-failed' || event.kind === 'cluster.join-accepted')
       joinsAttempted += 1
   }
@@ -88,8 +88,8 @@ function isWithinBudget(rows: readonly Measured[]): boolean {
   const share = rateOf(thousand) / rateOf(hundred)
   const { cpuSeconds: spent, peakMegabytes } = thousand
   const claims: readonly (readonly [claim: string, isMet: boolean])[] = [
-    [`${spent.toFixed(1)} of ${MOST_SECONDS} CPU s`, spent < MOST_SECONDS],
-    [`${peakMegabytes} of ${MOST_MEGABYTES} MB`, peakMegabytes < MOST_MEGABYTES],
+    [`${spent.toFixed(1)} of ${MAX_SECONDS} CPU s`, spent < MAX_SECONDS],
+    [`${peakMegabytes} of ${MAX_MEGABYTES} MB`, peakMegabytes < MAX_MEGABYTES],
     [`${share.toFixed(2)} x events/s of a hundred (least ${LEAST_SHARE})`, share >= LEAST_SHARE],
   ]
   for (const [claim, isMet] of claims) {

@@ -2,10 +2,10 @@ import { Checker } from '../../src/analysis/invariants/checker.ts'
 import { compile } from '../../src/harness/run/compile.ts'
 import { scenario } from '../../src/harness/scenario/build.ts'
 import { type ForkableSink, Stepper } from '../../src/world/runtime/time-travel.ts'
-import type { Stamped } from '../../src/world/runtime/trace-record.ts'
+import type { StampedEvent } from '../../src/world/runtime/trace-record.ts'
 import { World } from '../../src/world/runtime/world.ts'
 import { Packets } from '../../src/world/trace/packets.ts'
-import { Chronicle } from '../../src/world/trace/trace-store.ts'
+import { TraceStore } from '../../src/world/trace/trace-store.ts'
 import { TOKEN, USER_DATA } from '../../test/support/seed-document.ts'
 import type { Benchmark } from './main.ts'
 import { cpuSeconds } from './measure.ts'
@@ -18,22 +18,22 @@ const ALL_OVER = 40
 
 /** Everything that is kept of a run, as one. */
 class Record implements ForkableSink {
-  constructor(chronicle = new Chronicle(), packets = new Packets(), checker = new Checker()) {
-    this.chronicle = chronicle
+  constructor(trace = new TraceStore(), packets = new Packets(), checker = new Checker()) {
+    this.trace = trace
     this.packets = packets
     this.checker = checker
   }
 
-  private readonly chronicle: Chronicle
+  private readonly trace: TraceStore
   private readonly packets: Packets
   private readonly checker: Checker
 
-  emit(event: Stamped): void {
-    this.chronicle.emit(event)
+  emit(event: StampedEvent): void {
+    this.trace.emit(event)
     this.checker.emit(event)
   }
 
-  routine(event: Stamped): void {
+  routine(event: StampedEvent): void {
     this.checker.routine(event)
   }
 
@@ -42,7 +42,7 @@ class Record implements ForkableSink {
   }
 
   fork(): Record {
-    return new Record(this.chronicle.fork(), this.packets.fork(), this.checker.fork())
+    return new Record(this.trace.fork(), this.packets.fork(), this.checker.fork())
   }
 }
 

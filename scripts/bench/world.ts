@@ -7,7 +7,7 @@ import { World } from '../../src/world/runtime/world.ts'
 import { RunEvents } from '../../src/world/trace/emitter.ts'
 import { FanOut } from '../../src/world/trace/fan-out.ts'
 import { Packets } from '../../src/world/trace/packets.ts'
-import { Chronicle } from '../../src/world/trace/trace-store.ts'
+import { TraceStore } from '../../src/world/trace/trace-store.ts'
 import { TOKEN, USER_DATA } from '../../test/support/seed-document.ts'
 import { budgetBenchmark, NO_BUDGET, type Result } from './budget.ts'
 import { calibrate } from './calibration.ts'
@@ -35,7 +35,7 @@ const HOURS = 7
 const DEAF: WorldSink = { emit() {}, routine() {}, packet() {} }
 
 /** Keeps what a run keeps, and nobody listens. */
-const recording = () => new FanOut([new Chronicle(), new RunEvents()], new Packets())
+const recording = () => new FanOut([new TraceStore(), new RunEvents()], new Packets())
 
 /** What can be stepped for a while. */
 interface Runner {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { ms, seconds } from '../../src/base/time.ts'
 import type { Program } from '../../src/sim/host/program.ts'
-import { type Blueprint, DEFAULT_NETWORK } from '../../src/world/runtime/config.ts'
+import { type WorldConfig, DEFAULT_NETWORK } from '../../src/world/runtime/config.ts'
 import { erase } from '../../src/world/runtime/programs.ts'
 import { World } from '../../src/world/runtime/world.ts'
 import { toyMachine } from '../world/runtime/toy.ts'
@@ -39,7 +39,7 @@ function askThrough(effect: EndpointEffect, match: RequestMatch, paths: readonly
     leadUs: 0,
     senderOf: (exchange: number) => run.senderOf(exchange),
   }
-  const blueprint: Blueprint = {
+  const worldConfig: WorldConfig = {
     edition: '3.4',
     seed: 'endpoint',
     startUs: 0,
@@ -55,7 +55,7 @@ function askThrough(effect: EndpointEffect, match: RequestMatch, paths: readonly
     bugs: [],
   }
   const programs = [erase(endpointProgram(plan)), erase(registry)]
-  const world = World.create(blueprint, run, { programs })
+  const world = World.create(worldConfig, run, { programs })
   const start = { kind: 'start', env: {}, args: [] } as const
   world.apply({ ...start, machine: 'disc', program: 'endpoint' })
   for (const machine of ['e1', 'e2']) world.apply({ ...start, machine, program: 'registry' })

@@ -27,7 +27,7 @@ export interface HostilityReport {
   readonly wrong: readonly string[]
 }
 
-const LONGEST_ABORT_MS = 20
+const MAX_ABORT_MS = 20
 const PREFIX = 'hostile/'
 const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'
 const SETTINGS = '\0\0\0\x04\0\0\0\0\0'
@@ -57,7 +57,7 @@ export async function troubleMembers(hostility: Hostility): Promise<HostilityRep
     while (next < calls) {
       next += 1
       const value = `v${next}`
-      const abortMs = chance() < aborts ? chance() * LONGEST_ABORT_MS : undefined
+      const abortMs = chance() < aborts ? chance() * MAX_ABORT_MS : undefined
       const put = call(session, 'etcdserverpb.KV/Put', {
         key: btoa(`${PREFIX}${number % 100}`),
         value: btoa(value),

@@ -28,7 +28,7 @@ export interface LoadReport {
 }
 
 const KEYS = 20
-const LONGEST_ABORT_MS = 10
+const MAX_ABORT_MS = 10
 
 /** Lets many clients write and read a few keys, each one request after the other. */
 export async function putUnderLoad(load: Load): Promise<LoadReport> {
@@ -45,7 +45,7 @@ export async function putUnderLoad(load: Load): Promise<LoadReport> {
     while (next < load.requests) {
       next += 1
       const asked = chooseRequest(`r${next}`, load.members[pick(load.members.length)] ?? '', pick)
-      const abortMs = chance() < load.aborts ? chance() * LONGEST_ABORT_MS : undefined
+      const abortMs = chance() < load.aborts ? chance() * MAX_ABORT_MS : undefined
       const { operation, complaint } = await ask(asked, { agent, abortMs })
       operations.push(operation)
       if (complaint === 'aborted') aborted += 1

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { afterAll, expect, test } from 'vitest'
-import { checkLinearizability } from '../../src/index.ts'
+import { checkV2Linearizability } from '../../src/index.ts'
 import type { Child } from './child.ts'
 import { followChanges, type Load, putUnderLoad } from './load-clients.ts'
 import { type RealMember, realCluster } from './real-member.ts'
@@ -48,7 +48,7 @@ test('200 clients at once are answered once each, as by one key space, in bounde
 
   stop()
   const { operations, wrong } = report
-  const history = checkLinearizability({ operations, changes })
+  const history = checkV2Linearizability({ operations, changes })
   await world.stop()
   real = await realCluster('127.77.5', 3)
   const baseline = await measure(

@@ -42,7 +42,7 @@ export class WireCall {
   }
 
   /** Resolves when something holds, the answer is over or the time is up. */
-  until(holds: () => boolean, patienceMs = 60_000): Promise<void> {
+  until(holds: () => boolean, timeoutMs = 60_000): Promise<void> {
     return new Promise((resolve) => {
       const done = (): void => {
         clearTimeout(timer)
@@ -52,7 +52,7 @@ export class WireCall {
       const look = (): void => {
         if (holds() || this.end === 'failed') done()
       }
-      const timer = setTimeout(done, patienceMs)
+      const timer = setTimeout(done, timeoutMs)
       this.hearers.add(look)
       look()
     })

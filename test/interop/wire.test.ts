@@ -46,7 +46,7 @@ const TALKS: Readonly<Record<string, readonly string[]>> = {
 }
 
 /** A first word may take its time on a busy machine; what follows it does not. */
-const PATIENCE_MS = 20_000
+const TIMEOUT_MS = 20_000
 const SILENCE_MS = 400
 
 /** All that a server says until it hangs up or has said nothing for a while. */
@@ -55,7 +55,7 @@ function talk(pieces: readonly string[]): Promise<string> {
     const socket = connect({ host: IP, port: 2379 })
     let heard = ''
     let end = 'stays open'
-    socket.setEncoding('latin1').setTimeout(PATIENCE_MS, () => socket.destroy())
+    socket.setEncoding('latin1').setTimeout(TIMEOUT_MS, () => socket.destroy())
     socket.on('data', (bytes) => {
       heard += bytes
       socket.setTimeout(SILENCE_MS)

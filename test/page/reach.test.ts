@@ -268,7 +268,7 @@ test('two seeds are compared: the page names the first event that differs', asyn
   const { page } = await openPage(browser)
   const scenario = loadScenario('scenarios/new-cluster.yaml')
   const [told, chance] = [runScenario(scenario), runScenario({ ...scenario, seed: '2' })]
-  const { seq = 0 } = firstDivergence(told.chronicle, chance.chronicle) ?? {}
+  const { seq = 0 } = firstDivergence(told.trace, chance.trace) ?? {}
 
   await page.getByRole('button', { name: 'Break something' }).click()
   await page.getByRole('button', { name: 'more', exact: true }).click()
@@ -279,7 +279,7 @@ test('two seeds are compared: the page names the first event that differs', asyn
 
   const first = page.getByRole('button', { name: 'The runs part at event' })
   expect(Number(await first.getAttribute('data-event'))).toBe(seq)
-  const times = [told, chance].map((run) => ((run.chronicle.at(seq)?.t ?? 0) / 1e6).toFixed(6))
+  const times = [told, chance].map((run) => ((run.trace.at(seq)?.t ?? 0) / 1e6).toFixed(6))
   const lines = await page.locator('.first dd').allTextContents()
   expect(lines.map((line) => line.split(' ')[0])).toEqual(times)
 

@@ -86,7 +86,7 @@ test.each(['new-cluster', 'reboot-leader'])(
       const rows = await page.locator('.stage .row text:first-child').allTextContents()
       expect(rows.sort(), `list at step ${step}`).toEqual(listOf(simulation))
       const match = { units: ['etcd'], identifiers: [], executables: [], pids: [] }
-      const printed = journalEntries(run.chronicle, { startUs, machine: focus, match })
+      const printed = journalEntries(run.trace, { startUs, machine: focus, match })
       const lines = printed.filter((line) => line.seq <= seq)
       const told = page.locator('.journal li:not(.later) button > span')
       const texts = await told.allTextContents()
@@ -175,7 +175,7 @@ test('who acts in the past leaves the story as it was, and can go back to it', a
   fork.runUntil(t)
   fork.apply({ kind: 'partition', groups: [['m2'], ['m1', 'm3', 'discovery']] })
   fork.runUntil(scenario.endsAt)
-  const first = firstDivergence(runScenario(scenario).chronicle, fork.chronicle)?.right?.t ?? 0
+  const first = firstDivergence(runScenario(scenario).trace, fork.trace)?.right?.t ?? 0
   await page.getByRole('tab', { name: 'Compare' }).click()
   await page.getByRole('button', { name: 'It is first seen at' }).click()
   expect((await pictureOf(page)).t).toBe(first)

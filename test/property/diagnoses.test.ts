@@ -92,7 +92,7 @@ test('two troubles at once are both told, nothing else is, and both cures work',
       const world = bareWorld(6, [...founded(1, 2, 3, 4, 5), ...steps, [45, write]], {
         seed: `${seed}`,
       })
-      const troubles = runScenario(world).tryCures()
+      const troubles = runScenario(world).verifyFixes()
 
       expect(troubles.map(({ name }) => name).sort()).toEqual([...names].sort())
       for (const { tried } of troubles) expect(tried).toMatch(/^tried: writes work again/)

@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import type { Intervention } from '../../src/world/runtime/action.ts'
+import type { Action } from '../../src/world/runtime/action.ts'
 import { type Asked, MACHINES } from './etcd-34-world.ts'
 
 const machine = fc.constantFrom(...MACHINES)
@@ -55,7 +55,7 @@ const wait: fc.Arbitrary<Asked> = fc
       .map((from) => asking('GET', `/v2/keys${at}?wait=true${deep}${long}${from}`)),
   )
 
-type Disk = Extract<Intervention, { kind: 'crash' }>['disk']
+type Disk = Extract<Action, { kind: 'crash' }>['disk']
 
 /** What may happen to one of some machines, and to which. */
 const befalls = <Name extends string, Does>(
@@ -65,7 +65,7 @@ const befalls = <Name extends string, Does>(
 
 /** All that may go wrong with a member, its machine, its clock or the network; disks are never wiped. */
 export function troublesOn<Name extends string>(machines: readonly Name[]) {
-  const trouble = (does: (machine: Name) => Intervention) => befalls(machines, does)
+  const trouble = (does: (machine: Name) => Action) => befalls(machines, does)
   const crash = (disk: Disk) => trouble((at) => ({ kind: 'crash', machine: at, disk }))
   const kill = (signal: 'SIGKILL' | 'SIGTERM') =>
     trouble((at) => ({ kind: 'kill', machine: at, program: 'etcd', signal }))
@@ -89,10 +89,10 @@ export function troublesOn<Name extends string>(machines: readonly Name[]) {
 /** Troubles and what ends them. */
 const fault = fc.oneof(
   ...troublesOn(MACHINES),
-  befalls(MACHINES, (at): Intervention => ({ kind: 'resume', machine: at })),
-  befalls(MACHINES, (at): Intervention => ({ kind: 'boot', machine: at })),
+  befalls(MACHINES, (at): Action => ({ kind: 'resume', machine: at })),
+  befalls(MACHINES, (at): Action => ({ kind: 'boot', machine: at })),
   befalls(MACHINES, () => ({ kind: 'restart' }) as const),
-  befalls(MACHINES, (): Intervention => ({ kind: 'heal' })),
+  befalls(MACHINES, (): Action => ({ kind: 'heal' })),
 )
 
 /** Requests and faults in a row, each with the milliseconds until the next. */

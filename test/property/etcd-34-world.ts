@@ -2,9 +2,9 @@ import { Checker } from '../../src/analysis/invariants/checker.ts'
 import { clientHistory } from '../../src/analysis/linearizability/v2-history.ts'
 import { ms, seconds } from '../../src/base/time.ts'
 import type { Headers, Method } from '../../src/sim/network/http.ts'
-import type { Intervention } from '../../src/world/runtime/action.ts'
+import type { Action } from '../../src/world/runtime/action.ts'
 import { DEFAULT_NETWORK } from '../../src/world/runtime/config.ts'
-import type { Stamped, WorldSink } from '../../src/world/runtime/trace-record.ts'
+import type { StampedEvent, WorldSink } from '../../src/world/runtime/trace-record.ts'
 import { World, type WorldParts } from '../../src/world/runtime/world.ts'
 import type { Recorded } from '../../src/world/trace/event.ts'
 import { toyMachine } from '../world/runtime/toy.ts'
@@ -17,7 +17,7 @@ const START_US = Date.UTC(2024, 0, 2, 3, 4, 5) * 1000
 /** Elected, published and agreed on the cluster's version. */
 const FOUNDED = seconds(12)
 /** Longer than a member keeps a request. */
-const PATIENCE = seconds(10)
+const TIMEOUT = seconds(10)
 /** A healed cluster has agreed by then, whatever befell it. */
 const HEALED = seconds(60)
 const FORM: Headers = [['Content-Type', 'application/x-www-form-urlencoded']]
@@ -56,7 +56,7 @@ class Ear implements WorldSink {
     this.pending = new Set(from?.pending)
   }
 
-  emit(stamped: Stamped): void {
+  emit(stamped: StampedEvent): void {
     this.checker.emit(stamped)
     const { event } = stamped
     if (event.kind === 'client.responded') this.keep(event)
@@ -70,7 +70,7 @@ class Ear implements WorldSink {
     if (/^(client|store)/.test(event.kind)) this.heard.push(stamped as Recorded)
   }
 
-  routine(stamped: Stamped): void {
+  routine(stamped: StampedEvent): void {
     this.checker.routine(stamped)
   }
 
@@ -109,7 +109,7 @@ export class SmallCluster {
     machines: readonly MachineName[],
     parts: WorldParts = {},
   ): SmallCluster {
-    const blueprint = {
+    const worldConfig = {
       edition: '3.4',
       seed,
       startUs: START_US,
@@ -119,7 +119,7 @@ export class SmallCluster {
       steps: [],
       bugs: parts.bugs?.map(({ name }) => name) ?? [],
     } as const
-    const cluster = new SmallCluster(machines, (ear) => World.create(blueprint, ear, parts))
+    const cluster = new SmallCluster(machines, (ear) => World.create(worldConfig, ear, parts))
     for (const machine of machines) cluster.do(cluster.starting(machine))
     cluster.wait(FOUNDED)
     return cluster
@@ -145,7 +145,7 @@ export class SmallCluster {
   }
 
   /** The intervention that starts a machine's member. */
-  starting(machine: MachineName): Intervention {
+  starting(machine: MachineName): Action {
     const [client, peer] = [`http://${ipOf(machine)}:2379`, `http://${ipOf(machine)}:2380`]
     const founders = this.machines.map((name) => `${name}=http://${ipOf(name)}:2380`)
     const args = [
@@ -160,12 +160,12 @@ export class SmallCluster {
     return { kind: 'start', machine, program: 'etcd', env: {}, args }
   }
 
-  do(intervention: Intervention): void {
+  do(action: Action): void {
     // Who is asked to end does so in good order, which takes seconds, or once it is awake.
-    if (intervention.kind === 'kill' && this.isRunning(intervention.machine)) {
-      this.ear.pending.add(intervention.machine)
+    if (action.kind === 'kill' && this.isRunning(action.machine)) {
+      this.ear.pending.add(action.machine)
     }
-    this.world.apply(intervention)
+    this.world.apply(action)
   }
 
   wait(us: number): void {
@@ -179,7 +179,7 @@ export class SmallCluster {
     if (!path.includes('wait=true')) this.ear.pending.add(id)
     const url = `http://${ipOf(machine)}:${port}${path}`
     const headers = body === '' ? [] : FORM
-    const limits = { redirects: 0, timeoutUs: PATIENCE }
+    const limits = { redirects: 0, timeoutUs: TIMEOUT }
     this.do({ kind: 'request', id, via: 'operator', method, url, headers, body, ...limits })
     return id
   }
@@ -187,7 +187,7 @@ export class SmallCluster {
   /** Makes a request and waits for its answer; undefined when none comes. */
   ask(machine: MachineName, asked: Asked): Answer | undefined {
     const id = this.send(machine, asked)
-    const by = this.world.now + PATIENCE + seconds(1)
+    const by = this.world.now + TIMEOUT + seconds(1)
     this.world.runUntil(() => this.ear.answers.has(id), { by })
     return this.ear.answers.get(id)
   }

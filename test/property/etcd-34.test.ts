@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { checkLinearizability } from '../../src/analysis/linearizability/v2-checker.ts'
+import { checkV2Linearizability } from '../../src/analysis/linearizability/v2-checker.ts'
 import { ms } from '../../src/base/time.ts'
 import { countedFrom, storm } from './etcd-34-events.ts'
 import { clusterOf, MACHINES, type SmallCluster } from './etcd-34-world.ts'
@@ -41,7 +41,7 @@ test(
         expect(isWhole).toBe(true)
         expect(cluster.violations).toEqual([])
         expect(stores.map((store) => store?.status)).toEqual([200, 200, 200])
-        expect(checkLinearizability(cluster.history)).toMatchObject({ kind: 'linearizable' })
+        expect(checkV2Linearizability(cluster.history)).toMatchObject({ kind: 'linearizable' })
       }),
       { numRuns: RUNS },
     )

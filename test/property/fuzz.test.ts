@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { ms, seconds } from '../../src/base/time.ts'
 import { Simulation } from '../../src/harness/run/simulation.ts'
 import { scenario } from '../../src/harness/scenario/build.ts'
-import type { Intervention } from '../../src/world/runtime/action.ts'
+import type { Action } from '../../src/world/runtime/action.ts'
 import { TOKEN, USER_DATA } from '../support/seed-document.ts'
 
 const MACHINES = ['m1', 'm2', 'm3', 'm4'] as const
@@ -44,7 +44,7 @@ const second = fc.tuple(machine, fc.boolean()).map(([name, isApart]) => {
 })
 
 /** Anything that may befall a network, a machine or its clock, but for the loss of a disk. */
-const blow: fc.Arbitrary<Intervention> = fc.oneof(
+const blow: fc.Arbitrary<Action> = fc.oneof(
   machine.map((name) => ({ kind: 'pause', machine: name }) as const),
   machine.map((name) => ({ kind: 'resume', machine: name }) as const),
   machine.map((name) => ({ kind: 'crash', machine: name, disk: 'kept' }) as const),

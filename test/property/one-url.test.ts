@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { ms, seconds } from '../../src/base/time.ts'
 import { Simulation } from '../../src/harness/run/simulation.ts'
 import { scenario } from '../../src/harness/scenario/build.ts'
-import type { Intervention } from '../../src/world/runtime/action.ts'
+import type { Action } from '../../src/world/runtime/action.ts'
 import type { Recorded } from '../../src/world/trace/event.ts'
 import { TOKEN, USER_DATA } from '../support/seed-document.ts'
 
@@ -53,7 +53,7 @@ function story(seed: string, boots: readonly number[]) {
 }
 
 /** A disk is emptied while its machine is off, which then boots again. */
-function doings({ place, what }: Turn, count: number): readonly Intervention[] {
+function doings({ place, what }: Turn, count: number): readonly Action[] {
   const machine = `m${(place % count) + 1}`
   switch (what) {
     case 'boot':
@@ -83,7 +83,7 @@ function play({ seed, boots, turns }: typeof course extends fc.Arbitrary<infer T
     for (const doing of doings(turn, boots.length)) run.plan(ms(2000 + turn.at * 1000), doing)
   }
   run.runUntil(ENDS)
-  return { run, events: [...run.chronicle] }
+  return { run, events: [...run.trace] }
 }
 
 /** What one process of etcd told, from its start to its end. */

@@ -45,11 +45,11 @@ function statesOf(cluster: Cluster): string[] {
 
 test('passing many ticks at once is passing them one by one, and nothing comes due before', () => {
   fc.assert(
-    fc.property(schedules(), fc.nat({ max: 30 }), (schedule, patience) => {
+    fc.property(schedules(), fc.nat({ max: 30 }), (schedule, timeout) => {
       for (const member of running(play(schedule))) {
         const [slow, fast] = [copyOf(member), copyOf(member)]
         const due = ticksUntilDue(member.raft)
-        const count = Math.min(due, patience + 1)
+        const count = Math.min(due, timeout + 1)
         for (let passed = 0; passed < count; passed += 1) {
           expect([hasReady(slow), ticksUntilDue(slow)]).toEqual([false, due - passed])
           tick(slow, 1)

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { BrokenPromise } from '../../src/base/assert.ts'
+import { AssertionError } from '../../src/base/assert.ts'
 import { CORRECT_RAFT_HOOKS, type RaftHooks } from '../../src/etcd/raft/bug-hooks.ts'
 import { heal } from '../etcd/raft/healing.ts'
 import type { Law } from '../etcd/raft/ledger.ts'
@@ -114,7 +114,7 @@ function brokenLaws(schedule: Schedule, rules: RaftHooks, law: Law): ReadonlySet
     for (const [position, text] of schedule.commands.entries()) perform(cluster, text, position)
     if (law === 'progress') heal(cluster)
   } catch (error) {
-    if (!(error instanceof BrokenPromise)) throw error
+    if (!(error instanceof AssertionError)) throw error
   }
   cluster.ledger.finish()
   return new Set(cluster.ledger.violations.map((violation) => violation.law))

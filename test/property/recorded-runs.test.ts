@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
-  type Intervention,
+  type Action,
   ms,
   type Scenario,
   Simulation,
@@ -16,10 +16,10 @@ const host = fc.constantFrom('m1', 'm2', 'm3', 'discovery')
 const ends = { from: host, to: host }
 const byUs = fc.nat(seconds(2))
 const perMillion = fc.nat(400_000)
-const of = <K extends Intervention['kind']>(kind: K) => fc.constant(kind)
+const of = <K extends Action['kind']>(kind: K) => fc.constant(kind)
 
 /** What goes wrong, and what clients ask meanwhile. */
-const acts = (port: number): fc.Arbitrary<Intervention> =>
+const acts = (port: number): fc.Arbitrary<Action> =>
   fc.oneof(
     fc.record({ kind: fc.constantFrom('boot', 'stop', 'reboot', 'pause', 'resume'), machine }),
     fc.record({ kind: of('crash'), machine, disk: fc.constantFrom('kept', 'torn', 'wiped') }),
@@ -104,7 +104,7 @@ test.each<[string, Scenario, number]>([
       const again = Simulation.start(recorded)
       again.runUntil(recorded.endsAt)
 
-      expect([...again.chronicle]).toEqual([...run.chronicle])
+      expect([...again.trace]).toEqual([...run.trace])
       expect(again.fingerprint).toBe(run.fingerprint)
     }),
     { numRuns: 25 },

@@ -1,5 +1,5 @@
 import { verifiedDiagnoses } from '../../src/harness/run/fixes/verified-diagnoses.ts'
-import { judgeRun } from '../../src/harness/run/run.ts'
+import { evaluateRun } from '../../src/harness/run/run.ts'
 import { Simulation } from '../../src/harness/run/simulation.ts'
 import { howItCame } from '../../src/harness/run/view/violation-timeline.ts'
 import type { Scenario } from '../../src/harness/scenario/scenario.ts'
@@ -7,7 +7,7 @@ import type { Scenario } from '../../src/harness/scenario/scenario.ts'
 /** Runs a scenario. `facts` must not depend on our wording, and `prose` consists of it. */
 export function outcomeOf(scenario: Scenario) {
   const simulation = Simulation.start(scenario)
-  const run = judgeRun(simulation, simulation.runUntil(scenario.endsAt))
+  const run = evaluateRun(simulation, simulation.runUntil(scenario.endsAt))
   const diagnoses = verifiedDiagnoses(simulation)
   return {
     facts: {

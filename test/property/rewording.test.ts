@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { build } from 'esbuild'
 import { beforeAll, expect, test } from 'vitest'
 import type { Scenario } from '../../src/harness/scenario/scenario.ts'
-import { loadScenario, packagedScenarios, scenario } from '../../src/node.ts'
+import { loadScenario, builtinScenarios, scenario } from '../../src/node.ts'
 import { rewordPlugin } from './reword-plugin.ts'
 import { outcomeOf } from './rewording-outcome.ts'
 
@@ -39,7 +39,7 @@ function expectSameFacts(input: Scenario) {
   return original.facts
 }
 
-test.each(packagedScenarios())('rewording does not change the results of %s', (name) => {
+test.each(builtinScenarios())('rewording does not change the results of %s', (name) => {
   expectSameFacts(loadScenario(`scenarios/${name}.yaml`, name))
 })
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { minutes, ms, seconds } from '../../src/base/time.ts'
-import type { Intervention } from '../../src/world/runtime/action.ts'
+import type { Action } from '../../src/world/runtime/action.ts'
 import { Tape, toyWorld } from '../world/runtime/toy.ts'
 
 const HOSTS = ['a', 'b', 'c'] as const
@@ -13,7 +13,7 @@ const pair = fc.record({ from: fc.constantFrom('a', 'b', '*'), to: fc.constantFr
 const perMillion = fc.nat({ max: 900_000 })
 
 /** Everything that can befall a host, its clock, its disk and the network between. */
-const blow: fc.Arbitrary<Intervention> = fc.oneof(
+const blow: fc.Arbitrary<Action> = fc.oneof(
   host.map((machine) => ({ kind: 'pause', machine }) as const),
   host.map((machine) => ({ kind: 'resume', machine }) as const),
   fc
@@ -46,7 +46,7 @@ const blow: fc.Arbitrary<Intervention> = fc.oneof(
   fc.constant({ kind: 'heal' } as const),
 )
 
-function starting(machine: keyof typeof PROGRAMS): Intervention {
+function starting(machine: keyof typeof PROGRAMS): Action {
   return { kind: 'start', machine, program: PROGRAMS[machine], env: {}, args: [] }
 }
 

@@ -1,6 +1,6 @@
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import type { Scenario } from '../../../src/harness/scenario/scenario.ts'
-import type { Intervention } from '../../../src/world/runtime/action.ts'
+import type { Action } from '../../../src/world/runtime/action.ts'
 
 const ETCD = 'etcd'
 
@@ -9,7 +9,7 @@ export interface BareCluster {
   readonly names: readonly string[]
   readonly scenario: Scenario
   /** Starts the member of a machine. */
-  starting(machine: string): Intervention
+  starting(machine: string): Action
 }
 
 /** Where a machine's member answers clients. */

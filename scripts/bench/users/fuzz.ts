@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import { checkLinearizability } from '../../../src/analysis/linearizability/v2-checker.ts'
+import { checkV2Linearizability } from '../../../src/analysis/linearizability/v2-checker.ts'
 import { clientHistory } from '../../../src/analysis/linearizability/v2-history.ts'
 import { assert, present } from '../../../src/base/assert.ts'
 import { ms, seconds } from '../../../src/base/time.ts'
@@ -55,7 +55,7 @@ export function livesThrough({ troubles, requests }: Storm, seed: string): void 
   run.runUntil(ENDS)
 
   assert(run.violations().length === 0, 'no storm breaks an invariant')
-  const { kind } = checkLinearizability(clientHistory(run.chronicle))
+  const { kind } = checkV2Linearizability(clientHistory(run.trace))
   assert(kind === 'linearizable', 'all answers could come from one key space')
 }
 

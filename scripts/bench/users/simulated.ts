@@ -14,13 +14,13 @@ const CLUSTER = bareCluster(3)
 const SETTLED = seconds(12)
 const BATCHES = 20
 /** One time after the other until so many CPU seconds are spent, or all batches are done. */
-const PATIENCE_SECONDS = 10
+const TIMEOUT_SECONDS = 10
 
 /** CPU milliseconds of a batch: the least of many short ones, for others use the machine, too. */
 function leastCpuMs(batch: () => void): number {
   const begun = cpuSeconds()
   let least = Number.POSITIVE_INFINITY
-  for (let turn = 0; turn < BATCHES && cpuSeconds() - begun < PATIENCE_SECONDS; turn += 1) {
+  for (let turn = 0; turn < BATCHES && cpuSeconds() - begun < TIMEOUT_SECONDS; turn += 1) {
     const before = cpuSeconds()
     batch()
     least = Math.min(least, cpuSeconds() - before)

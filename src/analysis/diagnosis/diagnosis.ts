@@ -15,8 +15,8 @@
  * match the output of the simulated programs, but never etcdsim's own messages.
  */
 
-import { saySpan } from '../../base/text/format-time.ts'
-import { sayNames } from '../../base/text/name-list.ts'
+import { formatElapsed } from '../../base/text/format-time.ts'
+import { formatNameList } from '../../base/text/name-list.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Recorded } from '../../world/trace/event.ts'
 import { findIncidents, type Incident } from './engine.ts'
@@ -116,7 +116,7 @@ function formatSymptom(
   last: SimTime = symptom.at,
 ): string {
   const since = formatTime(symptom.at)
-  const names = sayNames(machines)
+  const names = formatNameList(machines)
   const [has, its] = machines.length > 1 ? ['have', 'their'] : ['has', 'its']
   switch (symptom.kind) {
     case 'ended':
@@ -133,7 +133,7 @@ function formatSymptom(
       if (symptom.call !== undefined) return `"${symptom.call}" came to nothing at ${since}`
       return symptom.tookUs === 0
         ? 'every write waits, and heartbeats come late'
-        : `a write takes ${saySpan(symptom.tookUs)}`
+        : `a write takes ${formatElapsed(symptom.tookUs)}`
     case 'waits':
       return `${names} ${has} answered nobody since ${its} start at ${since}`
     case 'apart':

@@ -1,5 +1,5 @@
 import { seconds } from '../../base/time.ts'
-import type { Intervention } from '../../world/runtime/action.ts'
+import type { Action } from '../../world/runtime/action.ts'
 import type { Recorded } from '../../world/trace/event.ts'
 import { createFactsBuilder, type FactsBuilder } from './facts/builder.ts'
 import { isUse, observe, toRunFacts } from './facts/collect.ts'
@@ -61,7 +61,7 @@ function withQuorum(facts: RunFacts, symptoms: readonly Symptom[], cause: Cause)
     if (explains.includes(symptom)) return false
     if (symptom.kind === 'waits') return isWaitedFor(facts, symptom.start, kept)
     if (symptom.kind !== 'no-quorum') return false
-    const { present, missing, needed } = quorumOf(facts, symptom.lineage)
+    const { present, missing, needed } = quorumOf(facts, symptom.clusterId)
     const back = missing.filter(({ machine = '' }) => kept.has(machine))
     return present.length + back.length >= needed
   })
@@ -127,14 +127,14 @@ export function findIncidents(
 }
 
 /** Whether the fault itself that a cause names is still there, whoever suffers from it. */
-const isInForce = ({ name, seq }: Cause, { cut, barred, faults }: RunFacts): boolean =>
+const isInForce = ({ name, seq }: Cause, { cut, blocked, faults }: RunFacts): boolean =>
   (name === 'slow-disk' && faults.some((fault) => fault.seq === seq)) ||
   (name === 'partitioned' && [...cut.values()].some((fact) => fact.seq === seq)) ||
   (name === 'firewall' &&
-    [...barred.values()].some((places) => [...places.values()].some((fact) => fact.seq === seq)))
+    [...blocked.values()].some((places) => [...places.values()].some((fact) => fact.seq === seq)))
 
 /** Commands mend what earlier ones were refused for; all other use of a cluster leaves it as it is. */
-const mayFix = (does: Intervention, { failedCommands }: FactsBuilder): boolean =>
+const mayFix = (does: Action, { failedCommands }: FactsBuilder): boolean =>
   !isUse(does) || (does.kind === 'etcdctl' && failedCommands.length > 0)
 
 /** A cluster that stands still while nobody asks is being built or mended. */

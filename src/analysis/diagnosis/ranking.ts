@@ -1,4 +1,4 @@
-import { sayNames } from '../../base/text/name-list.ts'
+import { formatNameList } from '../../base/text/name-list.ts'
 import type { Fix } from './fixes/fix.ts'
 import type { Finding } from './rule.ts'
 import type { Symptom } from './symptom.ts'
@@ -41,7 +41,7 @@ function joined(first: Finding, all: readonly Finding[]): Cause {
   return {
     ...first,
     machines,
-    sentence: `${first.sentence} The same goes for ${sayNames(others)}${count}.`,
+    sentence: `${first.sentence} The same goes for ${formatNameList(others)}${count}.`,
     explains: [...new Set(all.flatMap(({ explains }) => explains))],
     evidence: all.flatMap(({ seq, evidence = [] }) => [seq, ...evidence]),
     fixes: combineFixes(all),

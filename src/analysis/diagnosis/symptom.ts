@@ -10,9 +10,9 @@ import type {
   StartStep,
   StartupFailure,
 } from './facts/facts.ts'
-import { lastOn, mainLineage, membersOf, ownerOf, runningOn } from './facts/members.ts'
+import { lastOn, mainClusterId, membersOf, ownerOf, runningOn } from './facts/members.ts'
 import { type Missing, quorumOf, removedFrom, strangers } from './facts/quorum.ts'
-import { barredIn, barredPlace, isHeard, isProxyOfNobody } from './facts/reachability.ts'
+import { blockedIn, blockedPlace, isHeard, isProxyOfNobody } from './facts/reachability.ts'
 import { foundedAgain } from './facts/rebootstrap.ts'
 import { deafened, refusedChange, rejected } from './facts/rejected-requests.ts'
 import { strayed } from './facts/separate-cluster.ts'
@@ -28,12 +28,12 @@ export type Symptom = Fact & { readonly machine: string } & (
       }
     /** No etcd has read its settings there; `words`: why, as far as anybody says. */
     | { readonly kind: 'not-started'; readonly byHand: StartStep | null; readonly words: string }
-    | { readonly kind: 'no-quorum'; readonly lineage: string }
-    | { readonly kind: 'unsteady'; readonly lineage: string; readonly elections: number }
+    | { readonly kind: 'no-quorum'; readonly clusterId: string }
+    | { readonly kind: 'unsteady'; readonly clusterId: string; readonly elections: number }
     /** `call`: the one that came to nothing for it, if one did. */
     | {
         readonly kind: 'slow'
-        readonly lineage: string
+        readonly clusterId: string
         readonly tookUs: Micros
         readonly call?: string
       }
@@ -61,7 +61,7 @@ export function symptomsOf(facts: RunFacts): readonly Symptom[] {
   return [
     ...[...machines].flatMap((machine) => endedOn(facts, machine)),
     ...notStarted(facts),
-    ...[...facts.lists.keys()].flatMap((lineage) => ofCluster(facts, lineage)),
+    ...[...facts.lists.keys()].flatMap((clusterId) => ofCluster(facts, clusterId)),
     ...starts.flatMap((start) => (isWaiting(facts, start) ? [{ ...start, ...waits(start) }] : [])),
     ...strayed(facts).map((start) => {
       // It may have looked for the others for long before it founded its own.
@@ -88,9 +88,9 @@ function endedOn({ starts, down }: RunFacts, machine: string): readonly Of<'ende
   if (down.has(machine)) return []
   const own = starts.filter((start) => start.machine === machine)
   const served = own.findLastIndex(({ serving, end }) => serving !== null && end === null)
-  const start = own.slice(served + 1).find(({ end }) => end !== null && !end.isMeant)
+  const start = own.slice(served + 1).find(({ end }) => end !== null && !end.violationExpected)
   // Whoever was stopped on purpose afterwards is missed by nobody.
-  if (start?.end == null || own.at(-1)?.end?.isMeant === true) return []
+  if (start?.end == null || own.at(-1)?.end?.violationExpected === true) return []
   const ends = own.slice(served + 1).flatMap(({ end }) => (end === null ? [] : [end.at]))
   return [{ kind: 'ended', machine, start, ends, at: start.end.at, seq: start.end.seq }]
 }
@@ -141,18 +141,18 @@ function notStarted(facts: RunFacts): readonly Of<'not-started'>[] {
   return [...first.values()]
 }
 
-function ofCluster(facts: RunFacts, lineage: string): readonly Symptom[] {
+function ofCluster(facts: RunFacts, clusterId: string): readonly Symptom[] {
   const { now, failures } = facts
-  const quorum = quorumOf(facts, lineage)
+  const quorum = quorumOf(facts, clusterId)
   const { needed, present, missing, members } = quorum
   const [one] = present
   if (one !== undefined && present.length >= needed) {
     return [
       ...unsteady(facts, one),
       ...slow(facts, one),
-      ...unheard(facts, lineage),
-      ...barredIn(facts, lineage).map((one) => ({ ...one, kind: 'barred' as const })),
-      ...[...missing, ...removedFrom(facts, lineage)].flatMap((gone) => {
+      ...unheard(facts, clusterId),
+      ...blockedIn(facts, clusterId).map((one) => ({ ...one, kind: 'barred' as const })),
+      ...[...missing, ...removedFrom(facts, clusterId)].flatMap((gone) => {
         return unanswered(facts, gone)
       }),
       ...strangers(facts, quorum).map((start) => ({
@@ -171,13 +171,13 @@ function ofCluster(facts: RunFacts, lineage: string): readonly Symptom[] {
     return at >= lostBy.at && isGone && runningOn(facts, owner) === undefined
   }
   const isMissed = one !== undefined || failures.some(isAsked)
-  const hasServed = facts.starts.some((own) => own.lineage === lineage && own.serving !== null)
+  const hasServed = facts.starts.some((own) => own.clusterId === clusterId && own.serving !== null)
   // A cluster that has never been one, beside another: its member waits, and no write is missed.
-  if (!hasServed && mainLineage(facts) !== '') {
+  if (!hasServed && mainClusterId(facts) !== '') {
     return one === undefined || isWaiting(facts, one) ? [] : [{ ...one, ...waits(one) }]
   }
   const machine = one?.machine ?? lostBy.machine ?? ''
-  return isMissed ? [{ kind: 'no-quorum', machine, lineage, at: lostBy.at, seq: lostBy.seq }] : []
+  return isMissed ? [{ kind: 'no-quorum', machine, clusterId, at: lostBy.at, seq: lostBy.seq }] : []
 }
 
 /** The last thing that somebody asked of a member that is not there came to nothing. */
@@ -186,7 +186,7 @@ function unanswered(facts: RunFacts, missing: Missing): readonly Of<'unanswered'
   if (machine === undefined || !isOneOf(why, 'off', 'stopped', 'paused', 'partitioned', 'removed'))
     return []
   // Who ended by itself is complained about as such.
-  if (lastOn(facts, machine)?.end?.isMeant === false) return []
+  if (lastOn(facts, machine)?.end?.violationExpected === false) return []
   const failure = facts.failures.findLast(({ url }) => ownerOf(facts, url) === machine)
   if (failure === undefined || failure.at < missing.at) return []
   const { at, seq, id } = failure
@@ -198,24 +198,24 @@ const MANY_ELECTIONS = 3
 
 function unsteady(
   { leaders, touchedAt, now }: RunFacts,
-  { lineage, machine }: Start,
+  { clusterId, machine }: Start,
 ): readonly Of<'unsteady'>[] {
-  const known = leaders.get(lineage)
+  const known = leaders.get(clusterId)
   if (known === undefined) return []
   const calmFrom = touchedAt + TIMEOUT_US
   const elections = known.elections.filter((at) => at > calmFrom)
   const last = elections.at(-1) ?? 0
   const [at] = elections
   if (at === undefined || elections.length < MANY_ELECTIONS || now - last > seconds(20)) return []
-  return [{ kind: 'unsteady', machine, lineage, elections: elections.length, at, seq: known.seq }]
+  return [{ kind: 'unsteady', machine, clusterId, elections: elections.length, at, seq: known.seq }]
 }
 
 /** A disk that needs longer than a heartbeat for a write makes everybody wait. */
 function slow(facts: RunFacts, start: Start): readonly Of<'slow'>[] {
-  const { lineage, config, serving } = start
+  const { clusterId, config, serving } = start
   const { overloaded, syncUs, edition, slowWrite } = facts
-  const took = { kind: 'slow', lineage, tookUs: slowWrite?.tookUs ?? 0 } as const
-  const members = facts.starts.filter((one) => one.lineage === lineage && one.end === null)
+  const took = { kind: 'slow', clusterId, tookUs: slowWrite?.tookUs ?? 0 } as const
+  const members = facts.starts.filter((one) => one.clusterId === clusterId && one.end === null)
   const warned = members.flatMap(({ machine }) => {
     const fact = overloaded.get(machine)
     return fact === undefined ? [] : [{ ...fact, machine }]
@@ -249,7 +249,7 @@ function callInVain({ faults, failures, wroteAt }: RunFacts) {
  * data directory, is noticed earlier.
  */
 function isWaiting(facts: RunFacts, start: Start): boolean {
-  const { now, down, barred, starts } = facts
+  const { now, down, blocked, starts } = facts
   const { end, serving, at, config, machine } = start
   if (isProxyOfNobody(facts, start)) return true
   if (config.begins === 'proxy' || down.has(machine)) return false
@@ -260,17 +260,17 @@ function isWaiting(facts: RunFacts, start: Start): boolean {
       one.seq < start.seq &&
       one.config.dataDir === config.dataDir,
   )
-  const timeoutUs = barred.has(machine) || isLockedOut ? TIMEOUT_US : seconds(25)
+  const timeoutUs = blocked.has(machine) || isLockedOut ? TIMEOUT_US : seconds(25)
   return end === null && serving === null && now - at >= timeoutUs
 }
 
 /** The list names a peer address at which the member does not listen. */
-function unheard(facts: RunFacts, lineage: string): readonly Of<'unheard'>[] {
-  const members = membersOf(facts, lineage)
+function unheard(facts: RunFacts, clusterId: string): readonly Of<'unheard'>[] {
+  const members = membersOf(facts, clusterId)
   if (members.length < 2) return []
   return members.flatMap((listed): readonly Of<'unheard'>[] => {
     const start = facts.starts.findLast(
-      (one) => one.id === listed.id && one.lineage === lineage && one.end === null,
+      (one) => one.id === listed.id && one.clusterId === clusterId && one.end === null,
     )
     if (start === undefined || listed.url === '') return []
     const { at, seq, machine } = start
@@ -289,9 +289,9 @@ function refused(facts: RunFacts): readonly Of<'refused'>[] {
     }
     const machine = ownerOf(facts, url) ?? via
     const isAlive = runningOn(facts, machine) !== undefined
-    const isBarred = barredPlace(facts, asked) !== undefined
+    const isBlocked = blockedPlace(facts, asked) !== undefined
     const isUnknown = !starts.some((start) => start.machine === machine)
-    const isHeld = failure === 'refused' ? isAlive || isUnknown : isBarred
+    const isHeld = failure === 'refused' ? isAlive || isUnknown : isBlocked
     return failure === null || isHeld ? [{ kind: 'refused', at, seq, machine, asked }] : []
   })
 }

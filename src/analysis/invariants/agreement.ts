@@ -79,7 +79,7 @@ export interface Matter {
   /** Where an event stands and what it found; undefined for what is not compared. */
   readonly read: (
     event: TraceEvent,
-  ) => { readonly lineage: string; readonly index: number; readonly value: number } | undefined
+  ) => { readonly clusterId: string; readonly index: number; readonly value: number } | undefined
   /** The breach in words: who the two are, and the index at which they differ. */
   readonly tell: (machines: string, index: number) => string
 }
@@ -87,11 +87,11 @@ export interface Matter {
 const memberOf = (event: TraceEvent, machine: string): string =>
   memberKey(machine, 'name' in event ? event.name : machine)
 
-function placesOf(state: State, lineage: string): Places {
-  const known = state.places.get(lineage)
+function placesOf(state: State, clusterId: string): Places {
+  const known = state.places.get(clusterId)
   if (known !== undefined) return known
   const places = createPlaces()
-  state.places.set(lineage, places)
+  state.places.set(clusterId, places)
   return places
 }
 
@@ -105,13 +105,13 @@ export function agreementOn({ name, claim, kind, read, tell }: Matter): Invarian
       return undefined
     }
     const { index, value } = found
-    const lineage = state.foundings.isRepeated
-      ? clusterOfLeader(state.foundings, memberOf(event, machine), found.lineage)
-      : found.lineage
-    const places = placesOf(state, lineage)
+    const clusterId = state.foundings.isRepeated
+      ? clusterOfLeader(state.foundings, memberOf(event, machine), found.clusterId)
+      : found.clusterId
+    const places = placesOf(state, clusterId)
     if (!isDisputed(places, { index, value, machine, seq })) return undefined
-    if (state.told.has(`${lineage} ${machine}`)) return undefined
-    state.told.add(`${lineage} ${machine}`)
+    if (state.told.has(`${clusterId} ${machine}`)) return undefined
+    state.told.add(`${clusterId} ${machine}`)
     const slot = index & (WINDOW - 1)
     const said = tell(`${places.machines[slot]} and ${machine}`, index)
     const causes = causesOf(places.seqs[slot] ?? 0, seq)
@@ -130,7 +130,7 @@ export function agreementOn({ name, claim, kind, read, tell }: Matter): Invarian
     kinds: [kind, ...FOUNDING_KINDS],
     create: () => ({ places: new Map(), told: new Set(), foundings: createFoundings() }),
     clone: ({ places, told, foundings }) => ({
-      places: new Map([...places].map(([lineage, known]) => [lineage, clonePlaces(known)])),
+      places: new Map([...places].map(([clusterId, known]) => [clusterId, clonePlaces(known)])),
       told: new Set(told),
       foundings: cloneFoundings(foundings),
     }),

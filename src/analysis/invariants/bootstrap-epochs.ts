@@ -17,7 +17,7 @@ export interface Foundings {
   /** By member: the founding that its leader went back to when it last found one. */
   readonly companies: Map<string, number>
   /** By member. */
-  readonly lineages: Map<string, string>
+  readonly clusterIds: Map<string, string>
   /** By lineage: the company of its last leader. */
   readonly leading: Map<string, number>
   /** Whether a lineage was founded more than once: until then every question has one answer. */
@@ -36,7 +36,7 @@ export const createFoundings = (): Foundings => ({
   counts: new Map(),
   origins: new Map(),
   companies: new Map(),
-  lineages: new Map(),
+  clusterIds: new Map(),
   leading: new Map(),
   isRepeated: false,
 })
@@ -46,35 +46,35 @@ export const cloneFoundings = (foundings: Foundings): Foundings => ({
   counts: new Map(foundings.counts),
   origins: new Map(foundings.origins),
   companies: new Map(foundings.companies),
-  lineages: new Map(foundings.lineages),
+  clusterIds: new Map(foundings.clusterIds),
   leading: new Map(foundings.leading),
   isRepeated: foundings.isRepeated,
 })
 
 /** Takes an event into account; other kinds change nothing. */
 export function followFoundings(foundings: Foundings, { machine, event }: Heard): void {
-  const { counts, origins, companies, lineages, leading } = foundings
+  const { counts, origins, companies, clusterIds, leading } = foundings
   if (!('name' in event)) return
   const member = memberKey(machine ?? event.name, event.name)
   switch (event.kind) {
     case 'cluster.bootstrapped': {
-      const { lineage } = event
+      const { clusterId } = event
       const isAlone = event.members.length === 1
-      const before = isAlone ? (counts.get(`${lineage} alone`) ?? 0) : 0
-      const count = Math.max(before, counts.get(`${lineage} ${member}`) ?? 0) + 1
-      counts.set(`${lineage} ${member}`, count)
-      if (isAlone) counts.set(`${lineage} alone`, count)
+      const before = isAlone ? (counts.get(`${clusterId} alone`) ?? 0) : 0
+      const count = Math.max(before, counts.get(`${clusterId} ${member}`) ?? 0) + 1
+      counts.set(`${clusterId} ${member}`, count)
+      if (isAlone) counts.set(`${clusterId} alone`, count)
       origins.set(member, count)
       companies.set(member, count)
-      lineages.set(member, lineage)
+      clusterIds.set(member, clusterId)
       if (count > 1) foundings.isRepeated = true
       return
     }
     case 'raft.became-leader':
-      leading.set(event.lineage, companies.get(member) ?? leading.get(event.lineage) ?? 1)
+      leading.set(event.clusterId, companies.get(member) ?? leading.get(event.clusterId) ?? 1)
       return
     case 'raft.leader-changed': {
-      const company = leading.get(lineages.get(member) ?? '')
+      const company = leading.get(clusterIds.get(member) ?? '')
       if (event.to !== '' && company !== undefined) companies.set(member, company)
       return
     }
@@ -83,14 +83,14 @@ export function followFoundings(foundings: Foundings, { machine, event }: Heard)
 }
 
 /** Names the cluster that a member's log comes from: the lineage itself where it was founded once. */
-export function clusterOfLog(foundings: Foundings, member: string, lineage: string): string {
-  return foundings.isRepeated ? named(lineage, foundings.origins.get(member)) : lineage
+export function clusterOfLog(foundings: Foundings, member: string, clusterId: string): string {
+  return foundings.isRepeated ? named(clusterId, foundings.origins.get(member)) : clusterId
 }
 
 /** Names the cluster that a member belongs to now: the one that its leader comes from. */
-export function clusterOfLeader(foundings: Foundings, member: string, lineage: string): string {
-  return foundings.isRepeated ? named(lineage, foundings.companies.get(member)) : lineage
+export function clusterOfLeader(foundings: Foundings, member: string, clusterId: string): string {
+  return foundings.isRepeated ? named(clusterId, foundings.companies.get(member)) : clusterId
 }
 
-const named = (lineage: string, founding = 1): string =>
-  founding === 1 ? lineage : `${lineage}, founding ${founding}`
+const named = (clusterId: string, founding = 1): string =>
+  founding === 1 ? clusterId : `${clusterId}, founding ${founding}`

@@ -1,5 +1,5 @@
 import type { Repetition } from '../../sim/kernel/sink.ts'
-import type { Stamped, WorldSink } from '../../world/runtime/trace-record.ts'
+import type { StampedEvent, WorldSink } from '../../world/runtime/trace-record.ts'
 import type { Heard, RunningCheck, Violation } from './invariant.ts'
 import { startChecks } from './registry.ts'
 
@@ -37,7 +37,7 @@ export class Checker implements WorldSink {
   private readonly looked: number[]
   private readonly found: Violation[] = []
   /** What is to be looked at yet, before anybody asks; and whether each is routine. */
-  private waiting: Stamped[] = []
+  private waiting: StampedEvent[] = []
   private areRoutine: boolean[] = []
   private missed = 0
 
@@ -49,18 +49,18 @@ export class Checker implements WorldSink {
   }
 
   /** Takes a chronicled event. */
-  emit(event: Stamped): void {
+  emit(event: StampedEvent): void {
     this.add(event, false)
   }
 
   /** Takes repeated events, if a check wants any of them. */
-  repeat(events: Repetition<Stamped>): void {
+  repeat(events: Repetition<StampedEvent>): void {
     if (![...events.kinds].some((kind) => this.wanted.has(kind))) return
     for (let place = 0; place < events.length; place += 1) this.add(events.at(place), false)
   }
 
   /** Takes a routine event; nothing of it is kept. */
-  routine(event: Stamped): void {
+  routine(event: StampedEvent): void {
     this.add(event, true)
   }
 
@@ -100,7 +100,7 @@ export class Checker implements WorldSink {
     return copy
   }
 
-  private add(event: Stamped, isRoutine: boolean): void {
+  private add(event: StampedEvent, isRoutine: boolean): void {
     this.waiting.push(event)
     this.areRoutine.push(isRoutine)
     if (this.waiting.length === AT_ONCE) this.catchUp()
@@ -117,7 +117,7 @@ export class Checker implements WorldSink {
     }
   }
 
-  private take(event: Stamped, isRoutine: boolean): void {
+  private take(event: StampedEvent, isRoutine: boolean): void {
     for (const position of this.wanted.get(event.event.kind) ?? NOBODY) {
       this.looked[position] = (this.looked[position] ?? 0) + 1
       // The world's sink is typed by the events' common shape; what a world emits is typed.

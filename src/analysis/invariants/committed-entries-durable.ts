@@ -114,7 +114,7 @@ function fold(state: State, recorded: Recorded, routine: boolean): Violation | u
       const { index, term, digest } = event
       // What no event tells of goes back to the leader that made it.
       const commit = { index, term, digest, seq: routine ? 0 : recorded.seq }
-      if (event.lineage !== '') return judge(state, event.lineage, member, commit, recorded)
+      if (event.clusterId !== '') return judge(state, event.clusterId, member, commit, recorded)
       const { pending } = memberOf(state, member)
       if (pending.length < MAX_PENDING) pending.push(commit)
       return undefined
@@ -131,7 +131,7 @@ function fold(state: State, recorded: Recorded, routine: boolean): Violation | u
       return judgeCut(state, keyOf(state, recorded, event.name), event.from, recorded)
     case 'cluster.created':
     case 'cluster.id-learned':
-      return judgePending(state, keyOf(state, recorded, event.name), event.lineage, recorded)
+      return judgePending(state, keyOf(state, recorded, event.name), event.clusterId, recorded)
     default:
       forgetGone(state, recorded)
       return undefined
@@ -156,24 +156,24 @@ function memberOf(state: State, key: string): Member {
   return member
 }
 
-function committedIn(state: State, lineage: string): LogWindow {
-  const known = state.committed.get(lineage)
+function committedIn(state: State, clusterId: string): LogWindow {
+  const known = state.committed.get(clusterId)
   if (known !== undefined) return known
   const window = createWindow()
-  state.committed.set(lineage, window)
+  state.committed.set(clusterId, window)
   return window
 }
 
 function judgePending(
   state: State,
   key: string,
-  lineage: string,
+  clusterId: string,
   recorded: Recorded,
 ): Violation | undefined {
   const { pending } = memberOf(state, key)
   let violation: Violation | undefined
   for (const commit of pending.splice(0)) {
-    violation ??= judge(state, lineage, key, commit, recorded)
+    violation ??= judge(state, clusterId, key, commit, recorded)
   }
   return violation
 }
@@ -185,8 +185,8 @@ function judge(
   commit: Commit,
   recorded: Recorded,
 ): Violation | undefined {
-  const lineage = clusterOfLog(state.foundings, key, learnt)
-  const window = committedIn(state, lineage)
+  const clusterId = clusterOfLog(state.foundings, key, learnt)
+  const window = committedIn(state, clusterId)
   const member = memberOf(state, key)
   const { index, term, digest, seq } = commit
   const chain = index === member.last + 1 ? member.chain : chainAt(window, index - 1)
@@ -197,7 +197,7 @@ function judge(
     return undefined
   }
   if (!differs(window, index, digest, member.chain)) return undefined
-  if (!isNews(state, `${lineage} ${key}`)) return undefined
+  if (!isNews(state, `${clusterId} ${key}`)) return undefined
   const before = termAt(window, index)
   const leaders = [before, term].flatMap((one) => leadersOf(state.leaderships, learnt, one))
   const shownBy = recorded.event.kind === 'raft.applied' ? 0 : recorded.seq

@@ -43,7 +43,7 @@ export const oneLeaderPerTerm: Invariant<State> = {
   kinds: [...FOUNDING_KINDS, 'cluster.created', 'cluster.id-learned'],
   create: () => ({ leaders: new Map(), pending: new Map(), foundings: createFoundings() }),
   clone: (state) => ({
-    leaders: new Map([...state.leaders].map(([lineage, terms]) => [lineage, new Map(terms)])),
+    leaders: new Map([...state.leaders].map(([clusterId, terms]) => [clusterId, new Map(terms)])),
     pending: new Map([...state.pending].map(([member, won]) => [member, [...won]])),
     foundings: cloneFoundings(state.foundings),
   }),
@@ -57,8 +57,8 @@ function fold(state: State, recorded: Recorded): Violation | undefined {
     case 'raft.became-leader': {
       const member = memberKey(recorded.machine ?? event.name, event.name)
       const leadership = { member, term: event.term, seq }
-      if (event.lineage !== '') {
-        const cluster = clusterOfLog(state.foundings, member, event.lineage)
+      if (event.clusterId !== '') {
+        const cluster = clusterOfLog(state.foundings, member, event.clusterId)
         return judge(state, cluster, leadership, recorded)
       }
       const won = state.pending.get(member) ?? []
@@ -70,7 +70,7 @@ function fold(state: State, recorded: Recorded): Violation | undefined {
       return judgePending(
         state,
         memberKey(recorded.machine ?? event.name, event.name),
-        event.lineage,
+        event.clusterId,
         recorded,
       )
     default:
@@ -81,25 +81,25 @@ function fold(state: State, recorded: Recorded): Violation | undefined {
 function judgePending(
   state: State,
   member: string,
-  lineage: string,
+  clusterId: string,
   recorded: Recorded,
 ): Violation | undefined {
   const won = state.pending.get(member)
   if (won === undefined) return undefined
   state.pending.delete(member)
   let violation: Violation | undefined
-  for (const leadership of won) violation ??= judge(state, lineage, leadership, recorded)
+  for (const leadership of won) violation ??= judge(state, clusterId, leadership, recorded)
   return violation
 }
 
 function judge(
   state: State,
-  lineage: string,
+  clusterId: string,
   leadership: Leadership,
   recorded: Recorded,
 ): Violation | undefined {
-  const terms = state.leaders.get(lineage) ?? new Map<number, Leadership>()
-  state.leaders.set(lineage, terms)
+  const terms = state.leaders.get(clusterId) ?? new Map<number, Leadership>()
+  state.leaders.set(clusterId, terms)
   const { member, term, seq } = leadership
   const other = terms.get(term)
   if (other === undefined) {
@@ -110,7 +110,7 @@ function judge(
   if (other.member === member) return undefined
   return {
     invariant: 'election-safety',
-    claim: `${sayTwo(other.member, member)} both became leader in term ${term} of cluster ${lineage}.`,
+    claim: `${sayTwo(other.member, member)} both became leader in term ${term} of cluster ${clusterId}.`,
     summary: `${sayTwo(other.member, member)} both became leader in term ${term}.`,
     data: { machines: [other.member, member].map(machineOfKey), term },
     at: recorded.t,

@@ -1,10 +1,10 @@
 import type { SimTime } from '../../base/time.ts'
 import type { EtcdRoutine } from '../../etcd/shared/event.ts'
-import type { Stamped } from '../../world/runtime/trace-record.ts'
+import type { StampedEvent } from '../../world/runtime/trace-record.ts'
 import type { Recorded, TraceEvent } from '../../world/trace/event.ts'
 
 /** What checks hear: events of the trace, and some that are for them alone. */
-export type Heard = Recorded | Stamped<EtcdRoutine>
+export type Heard = Recorded | StampedEvent<EtcdRoutine>
 /** What checks can ask for. */
 export type HeardKind = TraceEvent['kind'] | EtcdRoutine['kind']
 
@@ -65,7 +65,7 @@ export interface Violation {
  * const { violations } = runScenario(story, { invariants: [firstLeaderStays] })
  * ```
  */
-export interface Invariant<S, H extends Stamped = Heard> {
+export interface Invariant<S, H extends StampedEvent = Heard> {
   /** As reports and expectations name it: "election-safety". */
   readonly name: string
   /** What must stay true, a whole sentence. */
@@ -95,7 +95,7 @@ export interface RunningCheck {
 }
 
 /** Begins an invariant's fold, before the first event. */
-export function startCheck<S>(invariant: Invariant<S, Stamped>): RunningCheck {
+export function startCheck<S>(invariant: Invariant<S, StampedEvent>): RunningCheck {
   return new Running(invariant, invariant.create())
 }
 
@@ -103,10 +103,10 @@ class Running<S> implements RunningCheck {
   readonly name: string
   readonly claim: string
   readonly kinds: readonly string[]
-  private readonly invariant: Invariant<S, Stamped>
+  private readonly invariant: Invariant<S, StampedEvent>
   private readonly state: S
 
-  constructor(invariant: Invariant<S, Stamped>, state: S) {
+  constructor(invariant: Invariant<S, StampedEvent>, state: S) {
     this.name = invariant.name
     this.claim = invariant.claim
     this.kinds = invariant.kinds

@@ -12,10 +12,10 @@ export type Leaderships = Map<string, number[]>
 /** Notes that a member leads a term. */
 export function noteLeader(
   leaderships: Leaderships,
-  won: { readonly lineage: string; readonly term: number },
+  won: { readonly clusterId: string; readonly term: number },
   seq: number,
 ): void {
-  const term = `${won.lineage} ${won.term}`
+  const term = `${won.clusterId} ${won.term}`
   const leaders = leaderships.get(term) ?? []
   leaderships.set(term, leaders)
   if (leaders.length < MAX_LEADERS) leaders.push(seq)
@@ -27,10 +27,10 @@ export function noteLeader(
 /** Events by which members came to lead a term, in order; empty when none is known. */
 export function leadersOf(
   leaderships: Leaderships,
-  lineage: string,
+  clusterId: string,
   term: number,
 ): readonly number[] {
-  return leaderships.get(`${lineage} ${term}`) ?? []
+  return leaderships.get(`${clusterId} ${term}`) ?? []
 }
 
 /** A copy that goes on by itself. */

@@ -26,7 +26,7 @@ import { machineOfKey, memberKey, sayTwo } from './running-members.ts'
 interface MemberLog {
   readonly member: string
   /** Empty until learnt. */
-  lineage: string
+  clusterId: string
   window: LogWindow
 }
 
@@ -92,12 +92,12 @@ function foldRecorded(state: State, recorded: Recorded, routine: boolean): Viola
     case 'raft.appended': {
       const member = memberKey(recorded.machine ?? event.name, event.name)
       const log = logOf(state, member)
-      if (event.lineage !== '') log.lineage = clusterOfLog(state.foundings, member, event.lineage)
-      else if (event.index === 1) log.lineage = ''
+      if (event.clusterId !== '') log.clusterId = clusterOfLog(state.foundings, member, event.clusterId)
+      else if (event.index === 1) log.clusterId = ''
       const { index, term, digest } = event
       // What no event tells of goes back to the leader that made it.
       putEntry(log.window, index, { term, digest, seq: routine ? 0 : recorded.seq })
-      return log.lineage === '' ? undefined : compareAll(state, log, index, recorded)
+      return log.clusterId === '' ? undefined : compareAll(state, log, index, recorded)
     }
     case 'raft.truncated':
       cutWindow(
@@ -113,7 +113,7 @@ function foldRecorded(state: State, recorded: Recorded, routine: boolean): Viola
     case 'cluster.id-learned': {
       const member = memberKey(recorded.machine ?? event.name, event.name)
       const log = logOf(state, member)
-      log.lineage = clusterOfLog(state.foundings, member, event.lineage)
+      log.clusterId = clusterOfLog(state.foundings, member, event.clusterId)
       return compareAll(state, log, log.window.last, recorded)
     }
     case 'machine.wiped':
@@ -130,7 +130,7 @@ function foldRecorded(state: State, recorded: Recorded, routine: boolean): Viola
 function logOf(state: State, member: string): MemberLog {
   const known = state.logs.get(member)
   if (known !== undefined) return known
-  const log = { member, lineage: '', window: createWindow() }
+  const log = { member, clusterId: '', window: createWindow() }
   state.logs.set(member, log)
   return log
 }
@@ -144,12 +144,12 @@ function compareAll(
 ): Violation | undefined {
   const { member } = log
   for (const other of state.logs.values()) {
-    if (other === log || other.lineage !== log.lineage) continue
+    if (other === log || other.clusterId !== log.clusterId) continue
     if (index > other.window.last || index === 0) continue
     const difference = differenceAt(log.window, other.window, index)
-    if (difference === undefined || !isNews(state, log.lineage, member, other.member)) continue
+    if (difference === undefined || !isNews(state, log.clusterId, member, other.member)) continue
     const term = termAt(log.window, index)
-    const leaders = leadersOf(state.leaderships, log.lineage, term)
+    const leaders = leadersOf(state.leaderships, log.clusterId, term)
     const shownBy = recorded.event.kind === 'raft.appended' ? 0 : recorded.seq
     return {
       invariant: 'log-matching',
@@ -174,8 +174,8 @@ function differenceAt(log: LogWindow, other: LogWindow, index: number): string |
   return 'what stands before it differs'
 }
 
-function isNews(state: State, lineage: string, one: string, two: string): boolean {
-  const pair = one < two ? `${lineage} ${one} ${two}` : `${lineage} ${two} ${one}`
+function isNews(state: State, clusterId: string, one: string, two: string): boolean {
+  const pair = one < two ? `${clusterId} ${one} ${two}` : `${clusterId} ${two} ${one}`
   if (state.told.has(pair)) return false
   state.told.add(pair)
   return true

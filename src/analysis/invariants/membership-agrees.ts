@@ -11,7 +11,7 @@ export const membershipAgrees = agreementOn({
   kind: 'membership.applied',
   read: (event) => {
     if (event.kind !== 'membership.applied') return undefined
-    return { lineage: event.lineage, index: event.index, value: event.members }
+    return { clusterId: event.clusterId, index: event.index, value: event.members }
   },
   tell: (machines, index) =>
     `${machines} have applied the change at index ${index}, but know different members.`,

@@ -15,7 +15,7 @@ import {
 /** Doings of the outside kept as circumstances of a founding. */
 const MAX_CIRCUMSTANCES = 16
 
-interface Lineage {
+interface ClusterId {
   readonly token: string
   readonly founder: string
   /** What led to the founding, and the founding last. */
@@ -26,7 +26,7 @@ interface Lineage {
 
 interface State {
   /** By name, in order of founding. */
-  readonly lineages: Map<string, Lineage>
+  readonly clusterIds: Map<string, ClusterId>
   readonly trails: Trails
   readonly residents: Residents
   /** What was last done to network and machines from outside. */
@@ -54,17 +54,17 @@ export const oneClusterPerToken: Invariant<State> = {
     'fault.healed',
   ],
   create: () => ({
-    lineages: new Map(),
+    clusterIds: new Map(),
     trails: new Map(),
     residents: createResidents(),
     circumstances: [],
     told: new Set(),
   }),
   clone: (state) => ({
-    lineages: new Map(
-      [...state.lineages].map(([name, lineage]) => [
+    clusterIds: new Map(
+      [...state.clusterIds].map(([name, clusterId]) => [
         name,
-        { ...lineage, alive: new Set(lineage.alive) },
+        { ...clusterId, alive: new Set(clusterId.alive) },
       ]),
     ),
     trails: cloneTrails(state.trails),
@@ -81,11 +81,11 @@ function fold(state: State, recorded: Recorded): Violation | undefined {
   switch (event.kind) {
     case 'cluster.created':
       if (machine === null) return undefined
-      if (event.token !== null) found(state, event.lineage, event.token, machine, recorded.seq)
-      return enliven(state, event.lineage, showName(state.residents, machine, event.name), recorded)
+      if (event.token !== null) found(state, event.clusterId, event.token, machine, recorded.seq)
+      return enliven(state, event.clusterId, showName(state.residents, machine, event.name), recorded)
     case 'cluster.id-learned':
       if (machine === null) return undefined
-      return enliven(state, event.lineage, showName(state.residents, machine, event.name), recorded)
+      return enliven(state, event.clusterId, showName(state.residents, machine, event.name), recorded)
     case 'action.applied':
     case 'fault.healed':
       noteCircumstance(state, event.does.kind, recorded.seq)
@@ -99,9 +99,9 @@ function fold(state: State, recorded: Recorded): Violation | undefined {
 }
 
 function found(state: State, name: string, token: string, founder: string, seq: number): void {
-  if (state.lineages.has(name)) return
+  if (state.clusterIds.has(name)) return
   const founding = [...trailOf(state.trails, founder), seq]
-  state.lineages.set(name, { token, founder, founding, alive: new Set() })
+  state.clusterIds.set(name, { token, founder, founding, alive: new Set() })
 }
 
 /** A member is one of the lineage, and of no other, from now on. */
@@ -112,13 +112,13 @@ function enliven(
   recorded: Recorded,
 ): Violation | undefined {
   bury(state, (other) => other === member)
-  const lineage = state.lineages.get(name)
-  if (lineage === undefined) return undefined
-  lineage.alive.add(member)
-  for (const [otherName, other] of state.lineages) {
-    const isRival = otherName !== name && other.token === lineage.token && other.alive.size > 0
+  const clusterId = state.clusterIds.get(name)
+  if (clusterId === undefined) return undefined
+  clusterId.alive.add(member)
+  for (const [otherName, other] of state.clusterIds) {
+    const isRival = otherName !== name && other.token === clusterId.token && other.alive.size > 0
     if (isRival && isNews(state, name, otherName)) {
-      return violationOf(state, [other, lineage], recorded)
+      return violationOf(state, [other, clusterId], recorded)
     }
   }
   return undefined
@@ -126,20 +126,20 @@ function enliven(
 
 /** These members do not run any more. */
 function bury(state: State, isDead: (member: string) => boolean): void {
-  for (const { alive } of state.lineages.values()) {
+  for (const { alive } of state.clusterIds.values()) {
     for (const member of [...alive]) if (isDead(member)) alive.delete(member)
   }
 }
 
 function violationOf(
   state: State,
-  [one, two]: readonly [Lineage, Lineage],
+  [one, two]: readonly [ClusterId, ClusterId],
   recorded: Recorded,
 ): Violation {
   const begin = Math.min(...one.founding, ...two.founding)
   return {
     invariant: 'one-cluster-per-token',
-    claim: `Two clusters live under token ${one.token}: one started by ${sayLineage(one)}, one started by ${sayLineage(two)}.`,
+    claim: `Two clusters live under token ${one.token}: one started by ${sayClusterId(one)}, one started by ${sayClusterId(two)}.`,
     summary: `Two clusters live under token ${one.token}: one started by ${one.founder}, one started by ${two.founder}.`,
     data: {
       machines: [
@@ -159,9 +159,9 @@ function violationOf(
   }
 }
 
-function sayLineage(lineage: Lineage): string {
-  const machines = new Set([...lineage.alive].map(machineOfKey))
-  return `${lineage.founder} (alive on ${[...machines].join(', ')})`
+function sayClusterId(clusterId: ClusterId): string {
+  const machines = new Set([...clusterId.alive].map(machineOfKey))
+  return `${clusterId.founder} (alive on ${[...machines].join(', ')})`
 }
 
 /** Client requests are no circumstance: they change neither network nor machines. */

@@ -16,7 +16,7 @@ import {
 } from './running-members.ts'
 
 /** What is wrong on a machine, as words behind its name, and the events that show it. */
-export interface Breach {
+export interface PlaybackViolation {
   readonly text: string
   readonly data: Omit<ViolationData, 'machines'>
   readonly causes: readonly number[]
@@ -30,7 +30,7 @@ interface MemberClaim<M> {
   readonly kinds: readonly HeardKind[]
   readonly create: () => M
   readonly clone: (member: M) => M
-  readonly judge: (member: M, heard: Heard) => Breach | undefined
+  readonly judge: (member: M, heard: Heard) => PlaybackViolation | undefined
 }
 
 /** What is remembered of all members. */
@@ -61,9 +61,9 @@ export function ofMembers<M>(about: MemberClaim<M>): Invariant<MemberStates<M>> 
       const key = showName(residents, machine, event.name)
       const member = members.get(key) ?? create()
       members.set(key, member)
-      const breach = judge(member, heard)
-      if (breach === undefined) return undefined
-      const { text, data, causes } = breach
+      const violation = judge(member, heard)
+      if (violation === undefined) return undefined
+      const { text, data, causes } = violation
       return violationAt(heard, {
         invariant: name,
         claim: `On ${machine} ${text}.`,

@@ -1,5 +1,5 @@
 import { throwIssue } from '../../base/errors.ts'
-import type { Stamped } from '../../world/runtime/trace-record.ts'
+import type { StampedEvent } from '../../world/runtime/trace-record.ts'
 import { committedEntriesStay } from './committed-entries-durable.ts'
 import { exactlySizeMembers } from './discovery-size-respected.ts'
 import { oneLeaderPerTerm } from './election-safety.ts'
@@ -21,7 +21,7 @@ import { watchersHearAll } from './watch-reliable.ts'
  * Every invariant that each run is checked for, in the order in which reports name them. Expectations of a
  * scenario name them, too: `always: election-safety`.
  */
-export const INVARIANTS: readonly Invariant<unknown, Stamped>[] = [
+export const INVARIANTS: readonly Invariant<unknown, StampedEvent>[] = [
   oneLeaderPerTerm,
   logsMatch,
   committedEntriesStay,
@@ -48,7 +48,7 @@ export const INVARIANT_NAMES: readonly string[] = INVARIANTS.map(({ name }) => n
  * @throws {SimError} INVARIANT_NAME_TAKEN.
  */
 export function startChecks(
-  own: readonly Invariant<unknown, Stamped>[] = [],
+  own: readonly Invariant<unknown, StampedEvent>[] = [],
 ): readonly RunningCheck[] {
   const all = [...INVARIANTS]
   for (const invariant of own) {

@@ -31,7 +31,7 @@ const NAMELESS = ''
 
 /** Keys by machine and name: each event asks for one, and a text made anew is hashed anew. */
 const KEYS = new Map<string, Map<string, string>>()
-const MOST_MACHINES = 4096
+const MAX_MACHINES = 4096
 
 /**
  * Key of a member among all: two on one machine are two, one name on two machines is two. Begins
@@ -40,9 +40,9 @@ const MOST_MACHINES = 4096
 export function memberKey(machine: string, name: string): string {
   const known = KEYS.get(machine)?.get(name)
   if (known !== undefined) return known
-  if (KEYS.size === MOST_MACHINES) KEYS.clear()
+  if (KEYS.size === MAX_MACHINES) KEYS.clear()
   const named = KEYS.get(machine) ?? new Map<string, string>()
-  KEYS.set(machine, named.size < MOST_MACHINES ? named : new Map())
+  KEYS.set(machine, named.size < MAX_MACHINES ? named : new Map())
   // Joined, it is one piece of text, which V8 compares without a call.
   const key = [machine, name].join(' ')
   named.set(name, key)

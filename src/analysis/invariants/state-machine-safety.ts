@@ -11,8 +11,8 @@ export const appliedStateAgrees = agreementOn({
   claim: 'Members that have applied the same index have the same key space.',
   kind: 'raft.applied',
   read: (event) => {
-    if (event.kind !== 'raft.applied' || event.lineage === '') return undefined
-    return { lineage: event.lineage, index: event.index, value: event.store }
+    if (event.kind !== 'raft.applied' || event.clusterId === '') return undefined
+    return { clusterId: event.clusterId, index: event.index, value: event.store }
   },
   tell: (machines, index) =>
     `${machines} have applied index ${index}, but their key spaces differ.`,

@@ -106,13 +106,13 @@ function changesOf({ members }: State, member: string): Changes {
 }
 
 /** What is wrong, and the events that show it. */
-interface Breach {
+interface PlaybackViolation {
   readonly text: string
   readonly data: Omit<ViolationData, 'machines'>
   readonly causes: readonly number[]
 }
 
-function judge(changes: Changes, { event, seq }: Heard): Breach | undefined {
+function judge(changes: Changes, { event, seq }: Heard): PlaybackViolation | undefined {
   switch (event.kind) {
     case 'store.ttl-refreshed':
       changes.renewal = event.index
@@ -145,13 +145,13 @@ function judge(changes: Changes, { event, seq }: Heard): Breach | undefined {
   }
 }
 
-function takeChange(changes: Changes, change: Change): Breach | undefined {
-  const breach = findOwed(changes)
+function takeChange(changes: Changes, change: Change): PlaybackViolation | undefined {
+  const violation = findOwed(changes)
   changes.last = change.index
-  if (change.index === changes.renewal) return breach
+  if (change.index === changes.renewal) return violation
   changes.recent[changes.count % HISTORY_CAPACITY] = change
   changes.count += 1
-  let wrong = breach
+  let wrong = violation
   for (const [id, watch] of changes.watches) {
     const outcome = judgeChange(watch, change)
     if (outcome === 'fulfilled') changes.watches.delete(id)
@@ -163,7 +163,7 @@ function takeChange(changes: Changes, change: Change): Breach | undefined {
 }
 
 /** Everybody who is owed a change has been told by now. */
-function findOwed({ watches }: Changes): Breach | undefined {
+function findOwed({ watches }: Changes): PlaybackViolation | undefined {
   for (const [id, { key, owed, seq }] of watches) {
     if (owed.length === 0) continue
     watches.delete(id)
@@ -182,8 +182,8 @@ function takeTold(
   changes: Changes,
   told: readonly { readonly watch: number; readonly index: number }[],
   seq: number,
-): Breach | undefined {
-  let wrong: Breach | undefined
+): PlaybackViolation | undefined {
+  let wrong: PlaybackViolation | undefined
   for (const { watch: id, index } of told) {
     const watch = changes.watches.get(id)
     if (watch === undefined) continue
@@ -201,12 +201,12 @@ function takeTold(
   return wrong ?? findOwed(changes)
 }
 
-function sayUnasked({ key, seq }: Watch, index: number, at: number): Breach {
+function sayUnasked({ key, seq }: Watch, index: number, at: number): PlaybackViolation {
   const text = `who waits for ${key} was told of change ${index}, out of turn or for nothing`
   return { text, data: { keys: [key], index }, causes: [seq, at] }
 }
 
-function beginWatch(changes: Changes, began: WatchBegan, seq: number): Breach | undefined {
+function beginWatch(changes: Changes, began: WatchBegan, seq: number): PlaybackViolation | undefined {
   const { watch, key, answer, from } = began
   if (answer === null) changes.watches.set(watch, { ...began, seq, owed: [], ahead: [] })
   const missed = changes.recent.find(

@@ -1,5 +1,5 @@
 import type { KeyChange, KeysChanged, WatcherBegan } from '../../etcd/shared/event.ts'
-import { type Breach, ofMembers } from './per-member.ts'
+import { type PlaybackViolation, ofMembers } from './per-member.ts'
 
 /** A watcher and what it is still to hear of. */
 interface Watcher {
@@ -25,7 +25,7 @@ interface Member {
 }
 
 /** Changes that are remembered for watchers that begin in the past. */
-const MOST_RECENT = 1000
+const MAX_RECENT = 1000
 
 /**
  * Whoever watches keys of version 3 is sent each change of them from the wanted revision on: once, in order, and as soon
@@ -70,8 +70,8 @@ function takeChanges(member: Member, { revision, changes }: KeysChanged): void {
   if (revision !== member.last + 1) {
     recent.length = 0
     member.from = revision
-  } else if (recent.length > 2 * MOST_RECENT) {
-    recent.splice(0, recent.length - MOST_RECENT)
+  } else if (recent.length > 2 * MAX_RECENT) {
+    recent.splice(0, recent.length - MAX_RECENT)
     member.from = (recent[0]?.modRevision ?? 0) + 1
   }
   member.last = revision
@@ -102,7 +102,7 @@ function takeTold(
   id: number,
   changes: readonly KeyChange[],
   seq: number,
-): Breach | undefined {
+): PlaybackViolation | undefined {
   const watcher = watchers.get(id)
   if (watcher === undefined) return undefined
   const { began, isUnsure, last } = watcher
@@ -149,7 +149,7 @@ function settle(
   id: number | null,
   revision: number,
   seq: number,
-): Breach | undefined {
+): PlaybackViolation | undefined {
   for (const [number, watcher] of watchers) {
     if (id === null ? watcher.isLate : id !== number) continue
     const owed = watcher.owed.filter((change) => !mayBeGone(watcher, change))
@@ -157,7 +157,7 @@ function settle(
     const [missed] = watcher.owed
     if (missed === undefined || missed.modRevision > revision) continue
     watchers.delete(number)
-    const text = `who watches ${watcher.started.key} was not told of revision ${missed.modRevision}`
+    const text = `who watches ${watcher.began.key} was not told of revision ${missed.modRevision}`
     return {
       text,
       data: { keys: [watcher.began.key], revision: missed.modRevision },

@@ -10,7 +10,7 @@ export type RegisterVerdict =
   | { readonly kind: 'undecided'; readonly keys: readonly string[] }
 
 /** Steps of all keys together; some seconds. */
-const MOST_STEPS = 20_000_000
+const MAX_STEPS = 20_000_000
 const FIRST_STEPS = 2000
 
 /**
@@ -23,7 +23,7 @@ const FIRST_STEPS = 2000
  */
 export function checkRegisters(
   operations: readonly RegisterOperation[],
-  maxSteps: number = MOST_STEPS,
+  maxSteps: number = MAX_STEPS,
 ): RegisterVerdict {
   const keys = new Map<string, RegisterOperation[]>()
   for (const one of operations) {

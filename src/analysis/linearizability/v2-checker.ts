@@ -15,7 +15,7 @@ import {
 } from './v2-model.ts'
 
 /** Whether a history of clients could come from a single key space. */
-export type Linearizability =
+export type LinearizabilityResult =
   /** `operations`: how many answers were put in order. */
   | { readonly kind: 'linearizable'; readonly operations: number }
   /** `claim`: what fits no order, a whole sentence. */
@@ -34,7 +34,7 @@ export interface LinearizabilityLimits {
   readonly maxSteps?: number
 }
 
-const MOST_STEPS = 1_000_000
+const MAX_STEPS = 1_000_000
 
 /**
  * Looks for an order in which one key space would have answered all clients as they were answered,
@@ -58,10 +58,10 @@ const MOST_STEPS = 1_000_000
  * if (answer.kind === 'violated') throw new Error(answer.claim)
  * ```
  */
-export function checkLinearizability(
+export function checkV2Linearizability(
   history: ClientHistory,
-  { maxSteps = MOST_STEPS }: LinearizabilityLimits = {},
-): Linearizability {
+  { maxSteps = MAX_STEPS }: LinearizabilityLimits = {},
+): LinearizabilityResult {
   const plan = planOf(history)
   const early = findTooEarly(plan)
   return early ?? search(plan, maxSteps)
@@ -129,7 +129,7 @@ function byEffect(a: Known, b: Known): number {
 }
 
 /** A request that took effect before others which had been answered when it was made. */
-function findTooEarly({ known, endedBy }: Plan): Linearizability | undefined {
+function findTooEarly({ known, endedBy }: Plan): LinearizabilityResult | undefined {
   for (const [place, { operation, asked, index }] of known.entries()) {
     if (asked.isLocal || operation.calledAt <= (endedBy[place + 1] ?? Infinity)) continue
     const later = known.slice(place + 1).find((one) => one.operation.endedAt < operation.calledAt)
@@ -149,7 +149,7 @@ interface Branch {
   readonly used: readonly number[]
 }
 
-function search(plan: Plan, maxSteps: number): Linearizability {
+function search(plan: Plan, maxSteps: number): LinearizabilityResult {
   const work = new Search(plan)
   while (work.branches.length > 0) {
     if (work.steps > maxSteps) return { kind: 'undecided', steps: work.steps }

@@ -46,15 +46,15 @@ export interface ClientHistory {
 }
 
 /**
- * Reads the history of client requests out of a run, for `checkLinearizability`. Waits, what never was sent and
+ * Reads the history of client requests out of a run, for `checkV2Linearizability`. Waits, what never was sent and
  * what a member refused without looking are left out.
  *
  * @param chronicle Events of a run in their order, such as `run.chronicle`.
  */
-export function clientHistory(chronicle: Iterable<Recorded>): ClientHistory {
+export function clientHistory(trace: Iterable<Recorded>): ClientHistory {
   const called = new Map<string, ClientOperation>()
   const changes = new Map<number, KnownChange>()
-  for (const { t, machine, event } of chronicle) {
+  for (const { t, machine, event } of trace) {
     // The discovery service has a key space of its own.
     if (machine !== null && SERVICE.test(machine)) continue
     switch (event.kind) {

@@ -10,7 +10,7 @@ import { beginWriting, deleteKeys, endWriting } from '../../etcd/mvcc/write.ts'
 import type { HeldChange, MemberView } from '../../sim/host/member-view.ts'
 import type { Recorded } from '../../world/trace/event.ts'
 import { type Sighting, Sightings } from './observed-values.ts'
-import type { Linearizability, LinearizabilityLimits } from './v2-checker.ts'
+import type { LinearizabilityResult, LinearizabilityLimits } from './v2-checker.ts'
 import {
   type KeysHistory,
   type KeysOperation,
@@ -18,7 +18,7 @@ import {
   keysHistory,
 } from './v3-history.ts'
 
-const MOST_STEPS = 100_000
+const MAX_STEPS = 100_000
 
 /** An answered request: its revision says where it stands. */
 interface Known {
@@ -56,11 +56,11 @@ export interface KeysLimits extends LinearizabilityLimits {
  *
  * Source: Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects".
  */
-export function checkKeysLinearizability(
-  chronicle: Iterable<Recorded>,
-  { maxSteps = MOST_STEPS, members = [] }: KeysLimits = {},
-): Linearizability {
-  const history = keysHistory(chronicle)
+export function checkV3Linearizability(
+  trace: Iterable<Recorded>,
+  { maxSteps = MAX_STEPS, members = [] }: KeysLimits = {},
+): LinearizabilityResult {
+  const history = keysHistory(trace)
   const known = history.operations.flatMap(placeOf).sort(byEffect)
   return findTooEarly(known) ?? new Search(history, known, changesHeld(members)).decide(maxSteps)
 }
@@ -141,7 +141,7 @@ const isOldAllowed = ({ asked }: KeysOperation): boolean =>
   asked.kind === 'range' && asked.request.serializable
 
 /** A request that took effect before one that had been answered when it was made. */
-function findTooEarly(known: readonly Known[]): Linearizability | undefined {
+function findTooEarly(known: readonly Known[]): LinearizabilityResult | undefined {
   let first: KeysOperation | undefined
   for (const { operation, revision } of [...known].reverse()) {
     const { label, calledAt } = operation
@@ -178,7 +178,7 @@ class Search {
     }
   }
 
-  decide(maxSteps: number): Linearizability {
+  decide(maxSteps: number): LinearizabilityResult {
     const { branches, known } = this
     let furthest = { place: -1, claim: '', operation: '' }
     for (let steps = 0; branches.length > 0; steps += 1) {

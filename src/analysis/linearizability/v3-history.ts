@@ -46,12 +46,12 @@ const UNSURE: ReadonlySet<number> = new Set([1, 2, 4, 8, 14])
  * Reads the requests for keys of version 3 out of a run: what clients tell of themselves, and what the network tells of
  * `etcdctl`. A command that asks the member on its own machine leaves no trace.
  */
-export function keysHistory(chronicle: Iterable<Recorded>): KeysHistory {
+export function keysHistory(trace: Iterable<Recorded>): KeysHistory {
   /** By the id of a client's request, or the number of an exchange. */
   const operations = new Map<string | number, KeysOperation>()
   const twice = new ToldTwice()
   let hasUnseen = false
-  for (const { t, machine, event } of chronicle) {
+  for (const { t, machine, event } of trace) {
     if (event.kind === 'client.requested' || event.kind === 'http.requested') {
       const path = event.kind === 'client.requested' ? pathOf(event.url) : event.path
       if (twice.has(`${machine} ${path} ${event.body.slice(0, MARK_LENGTH)}`, event.kind)) continue

@@ -1,4 +1,4 @@
-import { sayNames } from '../../base/text/name-list.ts'
+import { formatNameList } from '../../base/text/name-list.ts'
 import type { ArrowRow, KnownRow, MarkRow, WalkRow } from './walk/row.ts'
 
 /** Fewer rows than this are shown as they are. */
@@ -56,7 +56,7 @@ function foldOf(first: Folded, rows: readonly Folded[]): KnownRow {
     [...last].flatMap(([name, role]) => (roles.includes(role) ? [name] : []))
   const listed = [...new Set(rows.filter(isRegistration).map(({ actor }) => actor))]
   const parts = [
-    last.size > 0 ? '' : `${sayNames(listed)} write their address on the list`,
+    last.size > 0 ? '' : `${formatNameList(listed)} write their address on the list`,
     sayMembers(withRole('leader', 'follower'), withRole('leader').at(-1)),
     sayOthers(withRole('standby'), 'a standby', 'standbys'),
     sayOthers(withRole('proxy'), 'a proxy', 'proxies'),
@@ -66,12 +66,12 @@ function foldOf(first: Folded, rows: readonly Folded[]): KnownRow {
 
 function sayMembers(names: readonly string[], leader: string | undefined): string {
   if (names.length === 0) return ''
-  if (leader === undefined) return `${sayNames(names)} ${names.length === 1 ? 'joins' : 'join'}`
+  if (leader === undefined) return `${formatNameList(names)} ${names.length === 1 ? 'joins' : 'join'}`
   if (names.length === 1) return `${leader} starts a cluster`
-  return `${sayNames(names)} become a cluster, and ${leader} leads`
+  return `${formatNameList(names)} become a cluster, and ${leader} leads`
 }
 
 const sayOthers = (names: readonly string[], one: string, many: string): string =>
   names.length === 0
     ? ''
-    : `${sayNames(names)} ${names.length === 1 ? `becomes ${one}` : `become ${many}`}`
+    : `${formatNameList(names)} ${names.length === 1 ? `becomes ${one}` : `become ${many}`}`

@@ -1,8 +1,8 @@
-import { saySpan } from '../../base/text/format-time.ts'
+import { formatElapsed } from '../../base/text/format-time.ts'
 import type { Micros } from '../../base/time.ts'
-import type { Fault, Intervention } from '../../world/runtime/action.ts'
+import type { Fault, Action } from '../../world/runtime/action.ts'
 
-type Of<K extends Intervention['kind']> = Extract<Intervention, { readonly kind: K }>
+type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 
 /** How people hear of one kind of intervention. */
 interface Words<I> {
@@ -33,14 +33,14 @@ const FAULTS: { readonly [K in Fault['kind']]: Words<Of<K>> } = {
   },
   slow: {
     shows: 'note',
-    say: ({ from, to, byUs }) => `${from} to ${to} is slower by ${saySpan(byUs)}`,
+    say: ({ from, to, byUs }) => `${from} to ${to} is slower by ${formatElapsed(byUs)}`,
   },
   lose: { shows: 'note', say: sayRate },
   duplicate: { shows: 'note', say: sayRate },
   reorder: {
     shows: 'note',
     say: ({ from, to, perMillion, byUs }) =>
-      `${from} to ${to}: ${perMillion} packets in a million come up to ${saySpan(byUs)} late`,
+      `${from} to ${to}: ${perMillion} packets in a million come up to ${formatElapsed(byUs)} late`,
   },
   partition: {
     shows: 'note',
@@ -64,7 +64,7 @@ const FAULTS: { readonly [K in Fault['kind']]: Words<Of<K>> } = {
   },
   'slow-disk': {
     shows: 'note',
-    say: ({ machine, byUs }) => `the disk of ${machine} is slower by ${saySpan(byUs)}`,
+    say: ({ machine, byUs }) => `the disk of ${machine} is slower by ${formatElapsed(byUs)}`,
   },
   'full-disk': { shows: 'note', say: ({ machine }) => `the disk of ${machine} is full` },
   pause: { shows: 'lane', say: order },
@@ -72,7 +72,7 @@ const FAULTS: { readonly [K in Fault['kind']]: Words<Of<K>> } = {
 }
 
 const ACTS: {
-  readonly [K in Exclude<Intervention['kind'], Fault['kind']>]: Words<Of<K>>
+  readonly [K in Exclude<Action['kind'], Fault['kind']>]: Words<Of<K>>
 } = {
   heal: {
     shows: 'note',
@@ -119,28 +119,28 @@ const ACTS: {
 const WORDS = { ...FAULTS, ...ACTS }
 
 /** What the outside did, in a few words: `partition: m1 | m2, m3 for 5s`. */
-export function sayIntervention(does: Intervention): string {
+export function formatAction(does: Action): string {
   const { say }: Words<never> = WORDS[does.kind]
   const words = say(does as never)
   if (!isFault(does)) return words
   const { id, lastsUs } = does
-  const span = lastsUs === undefined ? '' : ` for ${saySpan(lastsUs)}`
+  const span = lastsUs === undefined ? '' : ` for ${formatElapsed(lastsUs)}`
   return `${words}${span}${id === undefined ? '' : ` (${id})`}`
 }
 
 /** The end of a fault that was to last so long: `over: partition: m1 | m2, m3`. */
 export function sayFaultEnd({ lastsUs: _, ...does }: Fault): string {
-  return `over: ${sayIntervention(does)}`
+  return `over: ${formatAction(does)}`
 }
 
 /** Whether a walkthrough says it across all lanes: a machine tells of its own power, clock and clients. */
-export const isShownAsNote = ({ kind }: Intervention): boolean => WORDS[kind].shows === 'note'
+export const isShownAsNote = ({ kind }: Action): boolean => WORDS[kind].shows === 'note'
 
-const isFault = (does: Intervention): does is Fault => does.kind in FAULTS
+const isFault = (does: Action): does is Fault => does.kind in FAULTS
 
 /** What becomes of a clock: "moves by 3s, drift 0 ppm", or "drifts by 200 ppm" where it stands. */
 export function sayClockChange({ byUs, driftPpm }: ClockChange): string {
-  if (byUs !== 0) return `moves by ${saySpan(byUs)}, drift ${driftPpm} ppm`
+  if (byUs !== 0) return `moves by ${formatElapsed(byUs)}, drift ${driftPpm} ppm`
   return driftPpm === 0 ? 'runs true' : `drifts by ${driftPpm} ppm`
 }
 

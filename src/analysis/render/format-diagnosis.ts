@@ -13,13 +13,13 @@ export interface SaidTrouble {
 }
 
 /** Effects that are told; more are counted. */
-const MOST_TOLD = 3
+const MAX_TOLD = 3
 
 /** What follows from a cause, as one sentence; empty when nothing does. */
 function sayEffects({ follows }: Pick<SaidTrouble, 'follows'>): string {
   if (follows.length === 0) return ''
-  const told = follows.slice(0, MOST_TOLD).join('; ')
-  const more = follows.length - MOST_TOLD
+  const told = follows.slice(0, MAX_TOLD).join('; ')
+  const more = follows.length - MAX_TOLD
   return `${told}${more > 0 ? `; and ${more} more` : ''}.`
 }
 

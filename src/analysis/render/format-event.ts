@@ -1,10 +1,10 @@
-import { saySpan } from '../../base/text/format-time.ts'
+import { formatElapsed } from '../../base/text/format-time.ts'
 import { unreachable } from '../../base/unreachable.ts'
 import type { RefusalReason } from '../../etcd/discovery/event.ts'
 import { describeWarning } from '../../machine/lint/messages.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
 import type { Recorded, TraceEvent } from '../../world/trace/event.ts'
-import { sayClockChange, sayFaultEnd, sayIntervention } from './format-action.ts'
+import { sayClockChange, sayFaultEnd, formatAction } from './format-action.ts'
 
 /** What happened, in one short line of our own words, beginning with the machine if there is one. */
 export function describe(recorded: Recorded): string {
@@ -70,12 +70,12 @@ export function sayExit(event: {
   return event.signal ?? `exit ${event.code ?? 0}`
 }
 
-const MOST_SHOWN = 60
+const MAX_SHOWN = 60
 
 /** A text of several lines in one, cut where it is long. */
 const oneLine = (text: string): string => {
   const line = text.trim().replace(/\s*\n\s*/g, ' | ')
-  return line.length > MOST_SHOWN ? `${line.slice(0, MOST_SHOWN)}…` : line
+  return line.length > MAX_SHOWN ? `${line.slice(0, MAX_SHOWN)}…` : line
 }
 
 type Of<P extends string> = Extract<TraceEvent, { readonly kind: `${P}.${string}` }>
@@ -115,7 +115,7 @@ function sayEvent(event: TraceEvent): string {
     case 'etcd.configured':
       return `etcd ${event.name} has read its settings (${event.begins})`
     case 'action.applied':
-      return sayIntervention(event.does)
+      return formatAction(event.does)
     case 'fault.healed':
       return sayFaultEnd(event.does)
     case 'invariant.violated':
@@ -173,7 +173,7 @@ function sayMore(event: More): string {
 }
 
 const sayRestart = (span: number | null): string =>
-  span === null ? '' : `, again in ${saySpan(span)}`
+  span === null ? '' : `, again in ${formatElapsed(span)}`
 
 type Protocol = Of<'discovery'> | Cluster
 
@@ -203,9 +203,9 @@ function sayCluster(event: Cluster): string {
     case 'server.listening':
       return `serves clients at ${event.clientUrl} and peers at ${event.peerUrl}`
     case 'cluster.created':
-      return `starts the cluster ${event.lineage}`
+      return `starts the cluster ${event.clusterId}`
     case 'cluster.bootstrapped':
-      return `starts the cluster ${event.lineage} with ${event.members.length} members`
+      return `starts the cluster ${event.clusterId} with ${event.members.length} members`
     case 'membership.applied':
       return `has applied the change of members at index ${event.index}`
     case 'cluster.join-accepted':
@@ -213,7 +213,7 @@ function sayCluster(event: Cluster): string {
     case 'cluster.join-failed':
       return `cannot join through ${event.via}: ${event.why}`
     case 'cluster.id-learned':
-      return `learns that its cluster is ${event.lineage}`
+      return `learns that its cluster is ${event.clusterId}`
     case 'member.added':
       return `counts ${event.member} as a member at ${event.peerUrl}`
     case 'member.updated':

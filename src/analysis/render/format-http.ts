@@ -1,4 +1,4 @@
-import { saySpan } from '../../base/text/format-time.ts'
+import { formatElapsed } from '../../base/text/format-time.ts'
 import { seconds } from '../../base/time.ts'
 import type { HttpAnswered, HttpRequested } from '../../sim/network/event.ts'
 import { rpcDeedOf, rpcOutcomeOf } from './format-rpc.ts'
@@ -228,7 +228,7 @@ function valueIn(body: string): string {
 /** Seconds, as clients give them, as long as they are easy to read. */
 function sayTtl(ttl: number): string {
   const left = Math.abs(ttl)
-  const span = left <= 120 ? `${left}s` : saySpan(seconds(left))
+  const span = left <= 120 ? `${left}s` : formatElapsed(seconds(left))
   return ttl < 0 ? `${span} too late` : `for ${span}`
 }
 

@@ -1,4 +1,4 @@
-import { saySpan } from '../../base/text/format-time.ts'
+import { formatElapsed } from '../../base/text/format-time.ts'
 import type { TraceEvent } from '../../world/trace/event.ts'
 import { isEtcd } from '../../world/trace/is-etcd.ts'
 import type { Style } from './ansi.ts'
@@ -82,7 +82,7 @@ function markOfMachine(event: TraceEvent): Mark | undefined {
 
 /** A move, a drift or both; a clock that is set right again neither moves nor drifts. */
 function clockLabel(byUs: number, driftPpm: number): Label {
-  const move = `${byUs < 0 ? '' : '+'}${saySpan(byUs)}`
+  const move = `${byUs < 0 ? '' : '+'}${formatElapsed(byUs)}`
   const drift = `${driftPpm < 0 ? '' : '+'}${driftPpm} ppm`
   if (driftPpm === 0) return byUs === 0 ? ['clock runs true', 'clock true'] : [`clock ${move}`]
   if (byUs === 0) return [`clock drift ${drift}`, `drift ${drift}`, drift]

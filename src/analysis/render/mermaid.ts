@@ -1,4 +1,4 @@
-import { sayMoment } from '../../base/text/format-time.ts'
+import { formatTime } from '../../base/text/format-time.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Recorded } from '../../world/trace/event.ts'
 import type { Label } from './label.ts'
@@ -14,9 +14,9 @@ export interface MermaidOptions {
 }
 
 /** Arrows of one diagram: Mermaid takes 50 000 characters, and nobody reads more. */
-const MOST_ARROWS = 200
+const MAX_ARROWS = 200
 /** Notes of one diagram. */
-const MOST_NOTES = 200
+const MAX_NOTES = 200
 
 /**
  * A sequence diagram in Mermaid's language: requests as solid arrows, answers as dotted ones, what
@@ -25,7 +25,7 @@ const MOST_NOTES = 200
  *
  * Source: Mermaid 11, packages/mermaid/src/diagrams/sequence/parser/sequenceDiagram.jison.
  */
-export function renderMermaid(
+export function formatMermaid(
   rows: readonly WalkRow[],
   { hosts, longest }: MermaidOptions,
 ): readonly string[] {
@@ -36,7 +36,7 @@ export function renderMermaid(
   let left = 0
   for (const row of rows) {
     const isArrow = row.kind === 'arrow'
-    if (isArrow ? arrows >= MOST_ARROWS : notes >= MOST_NOTES || arrows >= MOST_ARROWS) {
+    if (isArrow ? arrows >= MAX_ARROWS : notes >= MAX_NOTES || arrows >= MAX_ARROWS) {
       left += 1
       continue
     }
@@ -124,7 +124,7 @@ function linesOf(row: WalkRow, lifelines: Lifelines, longest: SimTime): readonly
     case 'known':
       return []
     case 'note':
-      return [noteOverAll(lifelines, `${sayMoment(row.t, longest)} ${row.text}`)]
+      return [noteOverAll(lifelines, `${formatTime(row.t, longest)} ${row.text}`)]
     case 'mark':
       return [markLine(row, lifelines, longest)]
     case 'arrow':
@@ -136,7 +136,7 @@ const noteOverAll = (lifelines: Lifelines, text: string): string =>
   `Note over ${lifelines.all()}: ${escaped(text)}`
 
 function markLine({ t, actor, sign, label }: MarkRow, lifelines: Lifelines, longest: SimTime) {
-  const text = `${sayMoment(t, longest)} ${sign} ${label[0]}`
+  const text = `${formatTime(t, longest)} ${sign} ${label[0]}`
   return `Note over ${lifelines.of(actor)}: ${escaped(text)}`
 }
 
@@ -144,7 +144,7 @@ function arrowLine(row: ArrowRow, lifelines: Lifelines, longest: SimTime): strin
   const { t, actor, from, to, label, isBroken } = row
   const isAnswer = actor === to
   const sign = isBroken ? '-x' : isAnswer ? '-->>' : '->>'
-  const text = `${sayMoment(t, longest)} ${label[0]}`
+  const text = `${formatTime(t, longest)} ${label[0]}`
   return `${lifelines.of(from)}${sign}${lifelines.of(to)}: ${escaped(text)}`
 }
 

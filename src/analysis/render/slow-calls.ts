@@ -2,7 +2,7 @@ import { type SimTime, seconds } from '../../base/time.ts'
 import type { Recorded, TraceEvent } from '../../world/trace/event.ts'
 
 /** A client that waits longer than this is seen to wait. */
-const PATIENCE_US = seconds(1)
+const TIMEOUT_US = seconds(1)
 
 const OUTCOMES: ReadonlySet<TraceEvent['kind']> = new Set([
   ...(['client.responded', 'client.failed', 'etcdctl.output', 'etcdctl.exited'] as const),
@@ -17,7 +17,7 @@ export function slowCalls(events: readonly Recorded[]): ReadonlySet<string> {
       if (!begun.has(event.id)) begun.set(event.id, t)
       slow.add(event.id)
     } else if (OUTCOMES.has(event.kind) && 'id' in event) {
-      if (t - (begun.get(event.id) ?? t) <= PATIENCE_US) slow.delete(event.id)
+      if (t - (begun.get(event.id) ?? t) <= TIMEOUT_US) slow.delete(event.id)
     }
   }
   return slow

@@ -1,5 +1,5 @@
-import { saySpan } from '../../base/text/format-time.ts'
-import { sayNames } from '../../base/text/name-list.ts'
+import { formatElapsed } from '../../base/text/format-time.ts'
+import { formatNameList } from '../../base/text/name-list.ts'
 import { seconds } from '../../base/time.ts'
 import type { MemberRole } from '../../sim/host/member-view.ts'
 import type { Style } from './ansi.ts'
@@ -97,10 +97,10 @@ function memberCells(member: MemberState, leader: MemberState | undefined): read
 
 /** The one that leads the latest term of a member's cluster; undefined when none does, or two do. */
 function leaderFor(
-  { lineage }: MemberState,
+  { clusterId }: MemberState,
   members: readonly MemberState[],
 ): MemberState | undefined {
-  const leaders = members.filter((one) => one.role === 'leader' && one.lineage === lineage)
+  const leaders = members.filter((one) => one.role === 'leader' && one.clusterId === clusterId)
   const latest = Math.max(...leaders.map(({ term }) => term))
   const [first, second] = leaders.filter(({ term }) => term === latest)
   return second === undefined ? first : undefined
@@ -153,7 +153,7 @@ const noteLines = ({ label, text, style = 'plain' }: Note, look: LineLook): read
 
 /** What the marks mean here, for each cluster. */
 function markNotes(raft: readonly MemberState[]): readonly Note[] {
-  const clusters = grouped(raft, ({ lineage }) => `${lineage}`)
+  const clusters = grouped(raft, ({ clusterId }) => `${clusterId}`)
   return clusters.flatMap((cluster): readonly Note[] => {
     const [first] = cluster
     const leader = first === undefined ? undefined : leaderFor(first, cluster)
@@ -175,8 +175,8 @@ function markNotes(raft: readonly MemberState[]): readonly Note[] {
 
 /** Nothing as long as there is one cluster. */
 function clusterNotes(raft: readonly MemberState[]): readonly Note[] {
-  const founded = raft.filter(({ lineage }) => lineage !== null)
-  const clusters = grouped(founded, ({ lineage }) => `${lineage}`)
+  const founded = raft.filter(({ clusterId }) => clusterId !== null)
+  const clusters = grouped(founded, ({ clusterId }) => `${clusterId}`)
   if (clusters.length < 2) return []
   return clusters.map((cluster, place) => {
     const which = place === 0 ? 'one cluster' : 'another'
@@ -184,7 +184,7 @@ function clusterNotes(raft: readonly MemberState[]): readonly Note[] {
   })
 }
 
-const listOf = ({ members }: MemberState): string => sayNames(members) || 'nobody'
+const listOf = ({ members }: MemberState): string => formatNameList(members) || 'nobody'
 
 function listNotes(raft: readonly MemberState[]): readonly Note[] {
   return grouped(raft, listOf).map((group) => {
@@ -230,8 +230,8 @@ function cutNotes(machines: readonly MachineState[]): readonly Note[] {
     const others = (group[0]?.cutFrom ?? []).filter((name) => !told.has(name))
     for (const { name } of group) told.add(name)
     if (others.length === 0) return []
-    const names = sayNames(group.map(({ name }) => name))
-    return [{ label: 'cut', text: `${names} from ${sayNames(others)}`, style: 'fault' }]
+    const names = formatNameList(group.map(({ name }) => name))
+    return [{ label: 'cut', text: `${names} from ${formatNameList(others)}`, style: 'fault' }]
   })
 }
 
@@ -242,7 +242,7 @@ function clockNotes(machines: readonly MachineState[]): readonly Note[] {
       const side = clockOffUs > 0 ? 'ahead' : 'behind'
       return {
         label: 'clock',
-        text: `${name} is ${saySpan(Math.abs(clockOffUs))} ${side}`,
+        text: `${name} is ${formatElapsed(Math.abs(clockOffUs))} ${side}`,
         style: 'fault',
       }
     })
@@ -255,7 +255,7 @@ function tokenLines(token: TokenState, look: LineLook): readonly string[] {
     ...(size === null ? [] : [`_config/size = ${size}`]),
     ...(isFounded ? ['_state = started'] : []),
     ...entries.map(({ key, url, machine, ttlSeconds }) => {
-      const left = ttlSeconds === null ? '' : `, ${saySpan(seconds(ttlSeconds))} left`
+      const left = ttlSeconds === null ? '' : `, ${formatElapsed(seconds(ttlSeconds))} left`
       return `${key.slice(directory.length + 1)} = ${url} (${machine}${left})`
     }),
   ]
@@ -268,7 +268,7 @@ function tokenLines(token: TokenState, look: LineLook): readonly string[] {
 }
 
 const namesOf = (members: readonly MemberState[]): string =>
-  sayNames([...new Set(members.map(({ machine }) => machine))])
+  formatNameList([...new Set(members.map(({ machine }) => machine))])
 
 const who = (group: readonly MemberState[], one: string, many: string): string =>
   `${namesOf(group)} ${group.length === 1 ? one : many}`

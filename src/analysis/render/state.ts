@@ -1,8 +1,8 @@
 import type { SimTime } from '../../base/time.ts'
-import type { Edition } from '../../base/version.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import type { TokenEntry, TokenView } from '../../etcd/discovery/token-view.ts'
-import type { HeldKeys, MemberView } from '../../sim/host/member-view.ts'
-import type { MachineView, PlacedMember } from '../../world/runtime/view.ts'
+import type { KeyStats, MemberView } from '../../sim/host/member-view.ts'
+import type { MachineView, RunningMember } from '../../world/runtime/view.ts'
 
 /** A moment of a run. */
 export interface MomentView {
@@ -19,7 +19,7 @@ export interface MomentView {
 export interface StateView extends MomentView {
   /** Name of the scenario. */
   readonly scenario: string
-  readonly edition: Edition
+  readonly edition: EtcdVersion
   readonly seed: string
   /** In the scenario's order. */
   readonly machines: readonly MachineState[]
@@ -37,13 +37,13 @@ export interface MachineState extends Omit<MachineView, 'exits'> {
 
 /** An etcd that runs: what it is, and what it knows. */
 export interface MemberState
-  extends Omit<PlacedMember, 'view'>,
+  extends Omit<RunningMember, 'view'>,
     Omit<MemberView, 'leader' | 'members' | 'keys' | 'valueOf' | 'childrenOf'> {
   /** Machine that this member takes for the leader; null when it knows none. */
   readonly leader: string | null
   /** Machines that this member lists as members; the peer URL of one that has never told its name. */
   readonly members: readonly string[]
-  readonly keys: HeldKeys
+  readonly keys: KeyStats
 }
 
 /** The token's directory at the discovery service. */

@@ -1,4 +1,4 @@
-import { sayMoment } from '../../base/text/format-time.ts'
+import { formatTime } from '../../base/text/format-time.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Recorded } from '../../world/trace/event.ts'
 import type { EventPattern } from '../../world/trace/pattern.ts'
@@ -142,6 +142,6 @@ function patternOf({ machine, event }: Recorded): EventPattern {
 /** The way to a broken rule as sentences with their times; the last one names the breach. */
 export function sayCourse(events: Iterable<Recorded>, broken: BrokenClaim): readonly string[] {
   const steps = courseOf(events, broken)
-  const lines = steps.map(({ t, say }) => `${sayMoment(t, broken.at)}  ${say}`)
-  return [...lines, `${sayMoment(broken.at, broken.at)}  ${broken.claim}`]
+  const lines = steps.map(({ t, say }) => `${formatTime(t, broken.at)}  ${say}`)
+  return [...lines, `${formatTime(broken.at, broken.at)}  ${broken.claim}`]
 }

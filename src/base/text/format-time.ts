@@ -4,7 +4,7 @@ const LONG_RUN = seconds(1000)
 const HOURS_PER_DAY = 24
 
 /** A relative time for people: `1.204s`; in runs of 1000 s and more `7d 00:01:01.204`. */
-export function sayMoment(t: SimTime, longest: SimTime): string {
+export function formatTime(t: SimTime, longest: SimTime): string {
   const thousandths = Math.floor(t / 1000)
   if (longest < LONG_RUN) return `${Math.floor(thousandths / 1000)}.${pad(thousandths % 1000, 3)}s`
   const whole = Math.floor(thousandths / 1000)
@@ -17,11 +17,11 @@ export function sayMoment(t: SimTime, longest: SimTime): string {
 
 /** Columns that the longest of these times takes. */
 export function momentWidth(longest: SimTime): number {
-  return Math.max(8, sayMoment(longest, longest).length)
+  return Math.max(8, formatTime(longest, longest).length)
 }
 
 /** A span for people, in the largest unit that gives a short number: `250us`, `4.5ms`, `10s`, `7d`. */
-export function saySpan(span: Micros): string {
+export function formatElapsed(span: Micros): string {
   if (!Number.isFinite(span)) return 'for ever'
   for (const [name, length] of UNITS) {
     if (Math.abs(span) >= length) return `${Math.round((span / length) * 10) / 10}${name}`

@@ -12,7 +12,7 @@ interface Numbered {
  * Names for people, those that count upwards as a range: `m2, m4 to m7 and web`. The empty text for
  * no names.
  */
-export function sayNames(names: readonly string[]): string {
+export function formatNameList(names: readonly string[]): string {
   const rows: Numbered[][] = []
   for (const numbered of names.map(numberedOf).sort(compare)) {
     const row = rows.at(-1)

@@ -25,7 +25,7 @@ export interface Relay {
 /** The client outside has its own patience. */
 const NO_LIMITS = { header: NEVER, total: NEVER }
 /** How much of an answer is told once more at its end: a stream may have none. */
-const MOST_KEPT = 1_048_576
+const MAX_KEPT = 1_048_576
 
 /**
  * Passes on one request of a client outside of the world, word for word, and tells the answer piece by
@@ -58,7 +58,7 @@ export const relay: Program<Relay, RelayOptions> = {
       relay.head = input.head
       emit(system, { kind: 'client.head', id, ...input.head })
     } else if (input.kind === 'chunk' && typeof input.body === 'string') {
-      if (relay.body.length < MOST_KEPT) relay.body += input.body
+      if (relay.body.length < MAX_KEPT) relay.body += input.body
       emit(system, { kind: 'client.chunk', id, body: input.body })
     } else if (input.kind === 'ended') {
       const { status, headers } = relay.head ?? { status: 0, headers: [] }

@@ -54,7 +54,7 @@ const REGISTRY = '/v2/keys/_etcd/registry'
 const STORAGE: Endpoint = { host: '127.0.0.1', port: 4001 }
 const NO_LIMITS: Timeouts = { dial: NEVER, header: NEVER, total: NEVER }
 /** The first request and ten more. */
-const MOST_REQUESTS = 11
+const MAX_REQUESTS = 11
 
 /**
  * The discovery.etcd.io application: a stateless front of an etcd on the same host.
@@ -233,7 +233,7 @@ function followRedirect(state: DiscoveryFront, waiting: Pending, system: System)
   const from = `http://${state.storage.host}:${state.storage.port}${request.path}`
   const url = location === undefined ? undefined : resolveLocation(from, location)
   const target = url === undefined ? undefined : targetOf(url)
-  if (target === undefined || redirects + 1 >= MOST_REQUESTS) {
+  if (target === undefined || redirects + 1 >= MAX_REQUESTS) {
     failClient(waiting, system)
     return
   }

@@ -46,10 +46,10 @@ export type CallResult =
   | { readonly kind: 'unreachable' }
 
 /** Two tries for each machine that the client knows, and it knows one. */
-const MOST_TRIES = 2
+const MAX_TRIES = 2
 const PAUSE_US = ms(200)
 /** Go's HTTP library gives up when the tenth redirect would make the eleventh request. */
-const MOST_REQUESTS = 10
+const MAX_REQUESTS = 10
 const TIMEOUTS: Timeouts = { dial: seconds(1), header: NEVER, total: NEVER }
 const FINAL_STATUSES: ReadonlySet<number> = new Set([200, 201, 400, 403, 404, 412])
 
@@ -137,7 +137,7 @@ function follow(call: Call, system: System): CallResult | undefined {
   const location = call.head === null ? undefined : headerOf(call.head.headers, 'Location')
   const next = location === undefined ? undefined : resolveLocation(call.url, location)
   call.redirects += 1
-  if (next === undefined || call.redirects >= MOST_REQUESTS) return pause(call, system)
+  if (next === undefined || call.redirects >= MAX_REQUESTS) return pause(call, system)
   return send(call, next, call.url, system)
 }
 
@@ -154,7 +154,7 @@ function pause(call: Call, system: System): undefined {
 }
 
 function tryAgain(call: Call, system: System): CallResult | undefined {
-  if (call.tries >= MOST_TRIES) return { kind: 'unreachable' }
+  if (call.tries >= MAX_TRIES) return { kind: 'unreachable' }
   return tryOnce(call, system)
 }
 

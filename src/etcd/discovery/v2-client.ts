@@ -23,7 +23,7 @@ import { type RegistryAnswer, readAnswer } from './v2-response.ts'
 /** Timers of the client: a program that embeds it lists them among its own. */
 export const SIZED_TIMERS = [PAUSE_TIMER]
 
-const MOST_REDIRECTS = 10
+const MAX_REDIRECTS = 10
 const INVALID_JSON =
   'client: response is invalid json. The endpoint is probably not valid etcd cluster endpoint'
 const KEY_EXISTS = 105
@@ -87,7 +87,7 @@ function takeEnd(client: SizedClient, tools: SizedTools): SizedOutcome | undefin
   const { status, location } = client
   if (status < 300 || status > 399) return takeAnswer(client, readAnswer(client), tools)
   if (location === '') return takeTrouble(client, 'location header not set', tools)
-  if (client.redirects >= MOST_REDIRECTS) {
+  if (client.redirects >= MAX_REDIRECTS) {
     return takeTrouble(client, 'client: too many redirects', tools)
   }
   follow(client, location, tools.system)

@@ -11,7 +11,7 @@ export interface Registration {
 }
 
 /** The longest pause is 2 to this power, in seconds. */
-const MOST_DOUBLINGS = 8
+const MAX_DOUBLINGS = 8
 
 /**
  * The cluster size that a text means; undefined for what Go's unsigned parser refuses.
@@ -69,7 +69,7 @@ export function isFull(
  * Source: etcd v3.4.23, etcdserver/api/v2discovery/discovery.go, logAndBackoffForRetry.
  */
 export function pauseSeconds(attempt: number): number {
-  return 2 ** Math.min(attempt, MOST_DOUBLINGS)
+  return 2 ** Math.min(attempt, MAX_DOUBLINGS)
 }
 
 /** A pause as Go prints it: `2s`, `1m4s`, `4m16s`. */

@@ -59,7 +59,7 @@ export interface Etcdctl {
 }
 
 /** How much is told at the end of what was printed. */
-const MOST_PRINTED = 1_048_576
+const MAX_PRINTED = 1_048_576
 
 /** Tells what a command did. */
 export function emit(system: System, event: EtcdctlEvent): void {
@@ -127,7 +127,7 @@ export function finish(shell: Etcdctl, task: Extract<Task, { kind: 'end' }>, sys
 
 function allOf(printed: GrowingList<string>): string {
   let text = ''
-  for (let place = printed.first; text.length < MOST_PRINTED && place < printed.next; place += 1) {
+  for (let place = printed.first; text.length < MAX_PRINTED && place < printed.next; place += 1) {
     text += printed.at(place) ?? ''
   }
   return text

@@ -39,13 +39,13 @@ export interface Leases {
 export type LeaseRefusal = 'lease-exists' | 'lease-not-found' | 'ttl-too-large'
 
 /** Source: etcd v3.4.23, lease/lessor.go, MaxLeaseTTL. */
-const LONGEST_SECONDS = 9_000_000_000
+const MAX_SECONDS = 9_000_000_000
 const SECOND_US = 1_000_000
 
 /** From so many leases on, a new leader spreads their ends. Source: leaseRevokeRate. */
 const MANY_LEASES = 1000
 /** So many may then end within a second. */
-const MOST_ENDS = 750
+const MAX_ENDS = 750
 
 /** No leases, and nobody who counts. */
 export function createLeases(): Leases {
@@ -70,7 +70,7 @@ export function grantLease(
   { id, ttlSeconds }: { readonly id: LeaseId; readonly ttlSeconds: number },
   { leastSeconds, nowUs }: { readonly leastSeconds: number; readonly nowUs: number },
 ): Lease | { readonly refused: LeaseRefusal } {
-  if (ttlSeconds > LONGEST_SECONDS) return { refused: 'ttl-too-large' }
+  if (ttlSeconds > MAX_SECONDS) return { refused: 'ttl-too-large' }
   if (leases.byId.has(id)) return { refused: 'lease-exists' }
   const seconds = Math.max(ttlSeconds, leastSeconds)
   const endsUs = leases.isCounting ? nowUs + seconds * SECOND_US : Number.POSITIVE_INFINITY
@@ -157,19 +157,19 @@ function spreadEnds(soonestFirst: readonly Lease[]): void {
   }
   for (const burst of bursts) {
     for (const [index, lease] of burst.leases.entries()) {
-      if (index >= MOST_ENDS) lease.endsUs = slotUs(burst, index + 1)
+      if (index >= MAX_ENDS) lease.endsUs = slotUs(burst, index + 1)
     }
   }
 }
 
 /** The deadline of the lease with a 1-based rank in an overfull burst. */
 const slotUs = ({ startUs }: Burst, rank: number): number =>
-  startUs + Math.floor((SECOND_US * rank) / MOST_ENDS)
+  startUs + Math.floor((SECOND_US * rank) / MAX_ENDS)
 
 /** How far a burst extends: one second or, once it is overfull, the delay of its last lease. */
 function reachUs(burst: Burst): number {
   const { length } = burst.leases
-  const overflowing = length > MOST_ENDS ? burst.leases.at(-1) : undefined
+  const overflowing = length > MAX_ENDS ? burst.leases.at(-1) : undefined
   return overflowing === undefined ? SECOND_US : slotUs(burst, length) - overflowing.endsUs
 }
 

@@ -1,5 +1,5 @@
 /** Up to so many new keys are put into their places one by one. */
-const MOST_PLACED = 4
+const MAX_PLACED = 4
 
 /** Keys in byte order. New ones wait until a range is read: a loop that only writes need not sort. */
 export interface KeyOrder {
@@ -33,7 +33,7 @@ export function sortedKeys(order: KeyOrder): string[] {
   const { sorted, fresh } = order
   if (fresh.length === 0) return sorted
   order.fresh = []
-  if (fresh.length > MOST_PLACED) {
+  if (fresh.length > MAX_PLACED) {
     for (const key of fresh) sorted.push(key)
     // Without a function texts are compared by their units, which are bytes here.
     sorted.sort()

@@ -1,4 +1,4 @@
-import { BrokenPromise } from '../../base/assert.ts'
+import { AssertionError } from '../../base/assert.ts'
 
 export type PanicReason =
   /** The leader sent a commit index past the end of the log: the node lost acknowledged entries. */
@@ -13,7 +13,7 @@ export type PanicReason =
  * Thrown where etcd's library panics. A simulated server catches it and exits; anywhere else it is a
  * failed assertion. The node must not be used afterwards.
  */
-export class RaftPanic extends BrokenPromise {
+export class RaftPanic extends AssertionError {
   readonly reason: PanicReason
 
   constructor(reason: PanicReason) {

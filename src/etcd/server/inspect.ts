@@ -37,7 +37,7 @@ function inspectServer(server: Server): MemberView {
     isLearner: membership.members.get(server.id)?.isLearner === true,
     term: raft.term,
     leader: raft.leader === 0 ? '' : membership.members.get(leaderId)?.name || leaderId,
-    lineage: membership.clusterId,
+    clusterId: membership.clusterId,
     members: members.map(({ name, peerUrls, clientUrls }) => ({
       name,
       peerUrl: peerUrls[0] ?? '',

@@ -100,7 +100,7 @@ export function createEtcd34(rules: Etcd34Rules): Program<Etcd34> {
     handlesSignals: true,
     start: (system, options) => ({ stage: startEtcd(rules, system, options) }),
     handle,
-    leftUntil: ({ stage }, host) => (stage.kind === 'member' ? leftUntil(stage.server, host) : []),
+    fastForwardLimits: ({ stage }, host) => (stage.kind === 'member' ? fastForwardLimits(stage.server, host) : []),
     inspect: inspectEtcd34,
     clone: cloneEtcd34,
   }
@@ -176,7 +176,7 @@ function handleMember(server: Server, input: ProgramInput, system: System): void
 }
 
 /** What a member does when a counter or a clock says so: take a snapshot, and let a key expire. */
-function leftUntil({ config, applied, driver, store }: Server, system: System): readonly number[] {
+function fastForwardLimits({ config, applied, driver, store }: Server, system: System): readonly number[] {
   const entriesLeft = snapshotCountOf(config) - (applied.index - driver.snapshotIndex)
   const untilExpiry = (store.expiries.entries[0]?.expirationUs ?? NEVER) - system.wallClock()
   return [entriesLeft, untilExpiry - 1]

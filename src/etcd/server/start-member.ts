@@ -26,7 +26,7 @@ export const POLL_TIMER = 'active-peers'
 
 const POLL_US = ms(50)
 /** For five seconds. Source: etcd v3.4.23, etcdserver/server.go, adjustTicks. */
-const MOST_POLLS = 100
+const MAX_POLLS = 100
 
 /**
  * Starts Raft and everything around it.
@@ -39,9 +39,9 @@ export function startMember(boot: Boot, plan: RaftPlan, system: System): Server 
     plan.kind === 'restart' ? restartMember(boot, system) : beginMember(boot, plan, system)
   const { membership, transport, id: ownId } = server
   if (plan.kind !== 'join') {
-    const { clusterId: lineage } = membership
-    const lineageLearnt = { name: config.name, lineage, token: tokenOf(config) }
-    tell(system, { kind: 'cluster.id-learned', ...lineageLearnt })
+    const { clusterId } = membership
+    const clusterIdLearnt = { name: config.name, clusterId, token: tokenOf(config) }
+    tell(system, { kind: 'cluster.id-learned', ...clusterIdLearnt })
   }
   reportObservations(server, system)
   const members = plan.kind === 'restart' ? [...membership.members.values()] : plan.members
@@ -90,7 +90,7 @@ function beginMember(
   }))
   bootstrap(server.raft, peers)
   const ids = members.map((member) => member.id)
-  const founding = { id, lineage: clusterId, token: tokenOf(config), members: ids }
+  const founding = { id, clusterId, token: tokenOf(config), members: ids }
   tell(system, { kind: 'cluster.bootstrapped', name: config.name, ...founding })
   return server
 }
@@ -107,8 +107,8 @@ function restartMember(boot: Boot, system: System): Server {
   say(system, 'I', 'etcdserver', `${verb} member ${loaded.id} ${where}`)
   const server = createServer(boot, loaded, system)
   if (config.isNewClusterForced) {
-    const { id, clusterId: lineage } = loaded
-    const founding = { id, lineage, token: null, members: [id] }
+    const { id, clusterId } = loaded
+    const founding = { id, clusterId, token: null, members: [id] }
     tell(system, { kind: 'cluster.bootstrapped', name: config.name, ...founding })
   }
   return server
@@ -133,7 +133,7 @@ function adjustTicks(server: Server, memberCount: number, system: System): void 
   }
   driveRaft(server, system)
   if (!isInitialElectionTickAdvance) return
-  server.pollsLeft = MOST_POLLS
+  server.pollsLeft = MAX_POLLS
   system.setTimer(POLL_TIMER, 0, POLL_US)
 }
 

@@ -9,5 +9,5 @@ export function tell(system: System, event: EtcdEvent | DiscoveryEvent): void {
 
 /** Tells the checks something that an idle cluster does for ever. */
 export function tellRoutine(system: System, event: EtcdEvent | EtcdRoutine): void {
-  system.emitRoutine(event)
+  system.emitTransient(event)
 }

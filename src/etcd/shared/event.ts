@@ -11,7 +11,7 @@ export type EtcdEvent =
   | {
       readonly kind: 'cluster.created'
       readonly name: string
-      readonly lineage: string
+      readonly clusterId: string
       readonly token: string | null
     }
   /**
@@ -22,7 +22,7 @@ export type EtcdEvent =
       readonly kind: 'cluster.bootstrapped'
       readonly name: string
       readonly id: string
-      readonly lineage: string
+      readonly clusterId: string
       readonly token: string | null
       readonly members: readonly string[]
     }
@@ -30,7 +30,7 @@ export type EtcdEvent =
   | {
       readonly kind: 'membership.applied'
       readonly name: string
-      readonly lineage: string
+      readonly clusterId: string
       readonly index: number
       readonly members: number
     }
@@ -52,7 +52,7 @@ export type EtcdEvent =
   | {
       readonly kind: 'cluster.id-learned'
       readonly name: string
-      readonly lineage: string
+      readonly clusterId: string
       readonly token: string | null
     }
   | {
@@ -78,20 +78,20 @@ export type EtcdEvent =
   | {
       readonly kind: 'raft.became-follower'
       readonly name: string
-      readonly lineage: string
+      readonly clusterId: string
       readonly term: number
       readonly from: string
     }
   | {
       readonly kind: 'raft.became-candidate'
       readonly name: string
-      readonly lineage: string
+      readonly clusterId: string
       readonly term: number
     }
   | {
       readonly kind: 'raft.became-leader'
       readonly name: string
-      readonly lineage: string
+      readonly clusterId: string
       readonly term: number
     }
   | {
@@ -104,7 +104,7 @@ export type EtcdEvent =
   | {
       readonly kind: 'raft.voted'
       readonly name: string
-      readonly lineage: string
+      readonly clusterId: string
       readonly term: number
       readonly candidate: string
     }
@@ -118,7 +118,7 @@ export type EtcdEvent =
   | {
       readonly kind: 'raft.truncated'
       readonly name: string
-      readonly lineage: string
+      readonly clusterId: string
       readonly from: number
     }
   | RaftApplied
@@ -293,7 +293,7 @@ export interface WatchBegan {
 export interface RaftAppended {
   readonly kind: 'raft.appended'
   readonly name: string
-  readonly lineage: string
+  readonly clusterId: string
   readonly index: number
   readonly term: number
   readonly command: string
@@ -305,7 +305,7 @@ export interface RaftAppended {
 export interface RaftApplied {
   readonly kind: 'raft.applied'
   readonly name: string
-  readonly lineage: string
+  readonly clusterId: string
   readonly index: number
   readonly term: number
   /** 32-bit hash of term and command, as in `raft.appended`. */

@@ -9,14 +9,14 @@ import type { Etcd04, Server } from './state.ts'
 export function inspectEtcd04(etcd: Etcd04): MemberView {
   const { server } = etcd
   if (server === null) return NO_MEMBER
-  const { raft, store, lineage } = server
+  const { raft, store, clusterId } = server
   return {
     name: server.config.name,
     role: roleOf(server),
     isLearner: false,
     term: raft.term,
     leader: raft.leader,
-    lineage: lineage === '' ? null : lineage,
+    clusterId: clusterId === '' ? null : clusterId,
     members: listMembers(server).map(({ name, peerUrl, clientUrl }) => ({
       name,
       peerUrl,

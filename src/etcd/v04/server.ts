@@ -40,7 +40,7 @@ export function createServer(
     store: loaded.store,
     members: new Map(),
     clusterConfig: null,
-    lineage: '',
+    clusterId: '',
     token: config.discoveryUrl === '' ? null : discoveryToken(config.discoveryUrl),
     links: new Map(),
     linkNames: [],

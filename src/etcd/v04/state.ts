@@ -61,7 +61,7 @@ export interface Server {
   /** The cluster's settings as parsed last, with their text; null before the first look. */
   clusterConfig: { readonly text: string; readonly config: ClusterConfig } | null
   /** Identity of the cluster; empty until the founding entry is in the log. */
-  lineage: string
+  clusterId: string
   /** Last path segment of the discovery URL; null without one. */
   readonly token: string | null
   /** By name of the peer. */

@@ -1,6 +1,6 @@
 import type { Owner, StoreNode } from './node.ts'
 import { compareBytes } from './path.ts'
-import type { EditionTraits } from './version-profile.ts'
+import type { VersionTraits } from './version-profile.ts'
 
 /** One key or directory that will expire. */
 export interface Expiry {
@@ -33,13 +33,13 @@ export function ownExpiries(list: ExpiryList, owner: Owner): OwnExpiryList {
 }
 
 /** Adds a node's lifetime; nothing for a node without. */
-export function addExpiry(list: OwnExpiryList, node: StoreNode, traits: EditionTraits): void {
+export function addExpiry(list: OwnExpiryList, node: StoreNode, traits: VersionTraits): void {
   const expiry = expiryOf(node)
   if (expiry !== null) list.entries.splice(placeOf(list, expiry, traits), 0, expiry)
 }
 
 /** Takes a node's lifetime out; nothing for a node without. */
-export function dropExpiry(list: OwnExpiryList, node: StoreNode, traits: EditionTraits): void {
+export function dropExpiry(list: OwnExpiryList, node: StoreNode, traits: VersionTraits): void {
   const expiry = expiryOf(node)
   if (expiry === null) return
   const place = placeOf(list, expiry, traits)
@@ -52,7 +52,7 @@ function expiryOf(node: StoreNode): Expiry | null {
 }
 
 /** Position of the first entry that does not come before the given one. */
-function placeOf(list: ExpiryList, expiry: Expiry, traits: EditionTraits): number {
+function placeOf(list: ExpiryList, expiry: Expiry, traits: VersionTraits): number {
   let low = 0
   let high = list.entries.length
   while (low < high) {
@@ -64,7 +64,7 @@ function placeOf(list: ExpiryList, expiry: Expiry, traits: EditionTraits): numbe
   return low
 }
 
-function compareExpiries(a: Expiry, b: Expiry, traits: EditionTraits): number {
+function compareExpiries(a: Expiry, b: Expiry, traits: VersionTraits): number {
   const sooner = a.expirationUs - b.expirationUs
   if (sooner !== 0) return sooner
   const older = traits.expiryTie === 'modified-index' ? a.modifiedIndex - b.modifiedIndex : 0

@@ -2,7 +2,7 @@ import { cleanPath } from '../../base/go/path.ts'
 import { memoize } from '../../base/memoize.ts'
 
 /** Paths that are remembered: members come back to those of a small key space all the time. */
-const MOST_PATHS = 1024
+const MAX_PATHS = 1024
 
 /**
  * Gives the path from the root without empty, `.` and `..` components or a slash at its end.
@@ -13,7 +13,7 @@ const MOST_PATHS = 1024
  */
 export const normalizeKey: (path: string) => string = memoize(
   (path: string) => cleanPath(`/${path}`),
-  { maxEntries: MOST_PATHS },
+  { maxEntries: MAX_PATHS },
 )
 
 /** Path of a child. */
@@ -38,7 +38,7 @@ export function isHidden(path: string): boolean {
  */
 export const componentsOf: (path: string) => readonly string[] = memoize(
   (path: string) => (path === '/' ? [] : path.slice(1).split('/')),
-  { maxEntries: MOST_PATHS },
+  { maxEntries: MAX_PATHS },
 )
 
 /** Whether a path lies below a directory, both clean. */

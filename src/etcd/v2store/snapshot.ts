@@ -6,7 +6,7 @@ import { compareBytes } from './path.ts'
 import type { StoreStatistics } from './statistics.ts'
 import { createStore, type Store, storeStatistics } from './store.ts'
 import { insertNode } from './tree.ts'
-import type { StoreEdition } from './version-profile.ts'
+import type { StoreProfile } from './version-profile.ts'
 
 /** A node in a snapshot. */
 export interface SavedNode extends NodeSeed {
@@ -16,7 +16,7 @@ export interface SavedNode extends NodeSeed {
 
 /** A store at one moment, without its watchers; immutable. */
 export interface SavedStore {
-  readonly edition: StoreEdition
+  readonly edition: StoreProfile
   readonly index: number
   /** All but the root, sorted by path: a directory comes before what is in it. */
   readonly nodes: readonly SavedNode[]

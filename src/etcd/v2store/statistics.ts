@@ -1,6 +1,6 @@
 import { unreachable } from '../../base/unreachable.ts'
 import type { StoreErrorCode } from './error.ts'
-import type { StoreEdition } from './version-profile.ts'
+import type { StoreProfile } from './version-profile.ts'
 
 /**
  * Counters of `/v2/stats/store`, members in the order of the answer.
@@ -70,7 +70,7 @@ export function createCounters(): Counters {
  * Source: etcd v0.4.9 and v3.4, store/store.go, the `Stats.Inc` calls of each operation.
  */
 export function countersOfRefusal(
-  edition: StoreEdition,
+  edition: StoreProfile,
   operation: CountedOperation,
   code: StoreErrorCode,
 ): readonly CounterName[] {
@@ -93,7 +93,7 @@ export function countersOfRefusal(
 }
 
 function countersOfChange(
-  edition: StoreEdition,
+  edition: StoreProfile,
   operation: 'update' | 'delete' | 'compareAndSwap',
   code: StoreErrorCode,
 ): readonly CounterName[] {
@@ -103,7 +103,7 @@ function countersOfChange(
 }
 
 function countersOfCompareAndDelete(
-  edition: StoreEdition,
+  edition: StoreProfile,
   code: StoreErrorCode,
 ): readonly CounterName[] {
   if (edition === '3.4') {

@@ -4,7 +4,7 @@ import { createHistory, type History } from './history.ts'
 import { addChild, createDirectory, type Directory, type Owner } from './node.ts'
 import { baseName } from './path.ts'
 import { type Counters, createCounters, type StoreStatistics } from './statistics.ts'
-import { type StoreEdition, traitsOf } from './version-profile.ts'
+import { type StoreProfile, traitsOf } from './version-profile.ts'
 import {
   cloneWatchers,
   createWatchers,
@@ -17,7 +17,7 @@ import {
  * operations of this folder. It sees no clock and no chance; both are handed in.
  */
 export interface Store {
-  readonly edition: StoreEdition
+  readonly edition: StoreProfile
   /** Changes of keys so far. */
   index: number
   root: Directory
@@ -33,7 +33,7 @@ export interface Store {
 }
 
 /** An empty key space of an edition, with that edition's namespaces. */
-export function createStore(edition: StoreEdition): Store {
+export function createStore(edition: StoreProfile): Store {
   const owner: Owner = { kind: 'owner' }
   const blank = { createdIndex: 0, modifiedIndex: 0, expirationUs: null }
   const root = createDirectory({ path: '/', ...blank }, owner)

@@ -1,8 +1,8 @@
 /** Which etcd's key space this is. */
-export type StoreEdition = '0.4' | '3.4'
+export type StoreProfile = '0.4' | '3.4'
 
 /** Everything in which the two key spaces differ: the only place that says so. */
-export interface EditionTraits {
+export interface VersionTraits {
   /** Directories that exist from the start, with index 0. */
   readonly namespaces: readonly string[]
   /** Paths that no set, create, update, swap or removal may name: error 107. */
@@ -22,7 +22,7 @@ export interface EditionTraits {
   readonly expiryTie: 'path' | 'modified-index'
 }
 
-const V04: EditionTraits = {
+const V04: VersionTraits = {
   namespaces: [],
   readOnlyPaths: new Set(['/']),
   inOrderDigits: 1,
@@ -32,7 +32,7 @@ const V04: EditionTraits = {
   expiryTie: 'path',
 }
 
-const V34: EditionTraits = {
+const V34: VersionTraits = {
   namespaces: ['/0', '/1'],
   readOnlyPaths: new Set(['/', '/0', '/1']),
   inOrderDigits: 20,
@@ -43,6 +43,6 @@ const V34: EditionTraits = {
 }
 
 /** The traits of an edition. */
-export function traitsOf(edition: StoreEdition): EditionTraits {
+export function traitsOf(edition: StoreProfile): VersionTraits {
   return edition === '0.4' ? V04 : V34
 }

@@ -48,13 +48,13 @@ export function parseTime(text: string): SimTime {
 }
 
 /** Most processes of one command. */
-const MOST_JOBS = 256
+const MAX_JOBS = 256
 
 /** How many processes work at once. */
 export function parseJobs(text: string): number {
   const jobs = Number(text)
-  if (/^\d{1,3}$/.test(text) && jobs >= 1 && jobs <= MOST_JOBS) return jobs
-  throw new InvalidArgumentError(`Write a whole number from 1 to ${MOST_JOBS}, such as 4.`)
+  if (/^\d{1,3}$/.test(text) && jobs >= 1 && jobs <= MAX_JOBS) return jobs
+  throw new InvalidArgumentError(`Write a whole number from 1 to ${MAX_JOBS}, such as 4.`)
 }
 
 /** A port of TCP. */
@@ -71,14 +71,14 @@ export const parseControlPort = (text: string): number => (text === '0' ? 0 : pa
 export function parsePace(text: string): ServePace {
   if (text === 'manual') return { kind: 'manual' }
   const factor = text === 'real' ? 1 : Number(text)
-  if (factor > 0 && factor <= MOST_FACTOR) return { kind: 'scaled', factor }
+  if (factor > 0 && factor <= MAX_FACTOR) return { kind: 'scaled', factor }
   throw new InvalidArgumentError(
-    `Write real, manual, or a factor up to ${MOST_FACTOR}, such as 10.`,
+    `Write real, manual, or a factor up to ${MAX_FACTOR}, such as 10.`,
   )
 }
 
 /** Beyond, no world keeps up. */
-const MOST_FACTOR = 10_000
+const MAX_FACTOR = 10_000
 
 /** A time of the run, or a date of a machine's clock: as `journalctl` takes it, in UTC. */
 export function parseMoment(text: string): JournalMoment {
@@ -94,7 +94,7 @@ export function parseMoment(text: string): JournalMoment {
 }
 
 /** The most runs that one command makes of a scenario. */
-const MOST_SEEDS = 1_000_000
+const MAX_SEEDS = 1_000_000
 
 /** A span of seeds, both ends included: `1..100`, or `1..100/4` for each fourth of them. */
 export function parseSeeds(text: string): SeedSpan {
@@ -107,7 +107,7 @@ export function parseSeeds(text: string): SeedSpan {
     throw new InvalidArgumentError(`The greatest seed of a span is ${Number.MAX_SAFE_INTEGER}.`)
   }
   if (from > to) throw new InvalidArgumentError('Write the smaller number first: 1..100.')
-  if (countSeeds({ from, to, step }) <= MOST_SEEDS) return { from, to, step }
+  if (countSeeds({ from, to, step }) <= MAX_SEEDS) return { from, to, step }
   throw new InvalidArgumentError('Write at most a million seeds, such as 1..1000000.')
 }
 

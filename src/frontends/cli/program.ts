@@ -1,6 +1,6 @@
 import { Command, CommanderError } from 'commander'
 import { nearestName } from '../../base/text/suggest.ts'
-import { packagedScenarios, packageVersion } from '../../package.ts'
+import { builtinScenarios, packageVersion } from '../../package.ts'
 import { describeExplore } from './describe-explore.ts'
 import { describeRun } from './describe-run.ts'
 import { describePlay, describeServe } from './describe-serve.ts'
@@ -81,7 +81,7 @@ function termOf(command: Command): string {
 function refuseWord(program: Command, word: string, terminal: Terminal): never {
   const commands = program.commands.map((command) => command.name())
   const close = nearestName(word, commands)
-  const isStory = /[./\\]/.test(word) || packagedScenarios().includes(word)
+  const isStory = /[./\\]/.test(word) || builtinScenarios().includes(word)
   const guess = isStory ? `walk ${word}` : close
   const remedy = guess === undefined ? '' : `\n(Did you mean \`${terminal.name} ${guess}\`?)`
   return program.error(`error: unknown command '${word}'${remedy}`)

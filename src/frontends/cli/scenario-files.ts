@@ -5,7 +5,7 @@ import { throwIssue } from '../../base/errors.ts'
 import { likelyNames } from '../../base/text/suggest.ts'
 import { readStormWord } from '../../harness/fuzz/names.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import { PACKAGE_FOLDER, packagedScenarios, scenarioFiles } from '../../package.ts'
+import { PACKAGE_FOLDER, builtinScenarios, scenarioFiles } from '../../package.ts'
 import { pathKind } from './path-kind.ts'
 
 /** A scenario file as it is opened and as it is called. */
@@ -38,7 +38,7 @@ export interface OpenedFile {
 
 /** The stories that come with the package, each under its name. */
 export const packagedFiles = (): readonly FoundFile[] =>
-  packagedScenarios().map((name) => ({ path: packagedPath(name), shownAs: name }))
+  builtinScenarios().map((name) => ({ path: packagedPath(name), shownAs: name }))
 
 const packagedPath = (name: string): string => join(PACKAGE_FOLDER, 'scenarios', `${name}.yaml`)
 
@@ -98,7 +98,7 @@ function filesIn(folder: string): readonly string[] {
 export function findFile(word: string): FoundFile {
   const isStorm = readStormWord(word) !== undefined
   if (isStorm || pathKind(word) !== 'nothing') return { path: word, shownAs: word }
-  const known = packagedScenarios()
+  const known = builtinScenarios()
   if (known.includes(word)) return { path: packagedPath(word), shownAs: word }
   // A planted bug's own story.
   const isOfBug = /^bugs\/[a-z-]+$/.test(word) && pathKind(packagedPath(word)) === 'file'

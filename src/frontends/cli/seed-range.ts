@@ -19,7 +19,7 @@ export function* seedsOf({ from, to, step }: SeedSpan): Generator<string> {
 }
 
 /** A span as `--seeds` takes it. */
-export const saySpan = ({ from, to, step }: SeedSpan): string =>
+export const formatElapsed = ({ from, to, step }: SeedSpan): string =>
   `${from}..${to}${step === 1 ? '' : `/${step}`}`
 
 /** Seeds as a short list, in their order: `2 3 5 8-11`. At most so many pieces, then dots. */

@@ -7,9 +7,9 @@ import type { Door } from './ports.ts'
  * More of a request's body is read from the wire and dropped. The servers read 10 MiB and one byte, and
  * say then that it is too much. Source: Go 1.19, net/http/request.go, parsePostForm.
  */
-const MOST_BODY_BYTES = 10 * 1024 * 1024 + 1
+const MAX_BODY_BYTES = 10 * 1024 * 1024 + 1
 /** Who reads so slowly that this much waits is cut off: a stream may have no end. */
-const MOST_WAITING_BYTES = 16 * 1024 * 1024
+const MAX_WAITING_BYTES = 16 * 1024 * 1024
 
 type HeaderList = readonly (readonly [name: string, value: string])[]
 
@@ -44,13 +44,13 @@ async function bodyOf(request: IncomingMessage): Promise<string | undefined> {
   let size = 0
   try {
     for await (const chunk of request) {
-      if (size < MOST_BODY_BYTES) chunks.push(chunk as Buffer)
+      if (size < MAX_BODY_BYTES) chunks.push(chunk as Buffer)
       size += (chunk as Buffer).length
     }
   } catch {
     return undefined
   }
-  return Buffer.concat(chunks).subarray(0, MOST_BODY_BYTES).toString('latin1')
+  return Buffer.concat(chunks).subarray(0, MAX_BODY_BYTES).toString('latin1')
 }
 
 function headersOf({ rawHeaders }: IncomingMessage): HeaderList {
@@ -68,7 +68,7 @@ function hear(event: TraceEvent, response: ServerResponse): OutsideRequest['hear
       return 'head'
     case 'client.chunk':
       response.write(event.body, 'latin1')
-      if (response.writableLength > MOST_WAITING_BYTES) response.destroy()
+      if (response.writableLength > MAX_WAITING_BYTES) response.destroy()
       return 'head'
     case 'client.responded':
       response.end()

@@ -47,7 +47,7 @@ export function controlServer(gateway: ControlFace, limits: ServerLimits = LIMIT
 }
 
 /** A copy of thirty machines takes half a megabyte. */
-const MOST_COPIES = 1000
+const MAX_COPIES = 1000
 
 /** Names of responses that were given from here: a copy of the world has its own. */
 type Names = ReadonlySet<string>
@@ -121,10 +121,10 @@ class Control {
   }
 
   private fork(): Answer {
-    if (this.copies.size >= MOST_COPIES) {
+    if (this.copies.size >= MAX_COPIES) {
       throwIssue({
         code: 'CONTROL_TOO_MANY_COPIES',
-        message: `There are ${MOST_COPIES} copies of the world already.`,
+        message: `There are ${MAX_COPIES} copies of the world already.`,
         hint: 'Go back to one of them, such as {"to": 1}: that uses none up.',
       })
     }

@@ -1,4 +1,4 @@
-import type { Intervention } from '../../world/runtime/action.ts'
+import type { Action } from '../../world/runtime/action.ts'
 import type { TraceEvent } from '../../world/trace/event.ts'
 import type { Door } from './ports.ts'
 import type { Session } from './session.ts'
@@ -25,7 +25,7 @@ export interface Bridging {
   readonly left: (request: OutsideRequest) => void
 }
 
-type Relayed = Extract<Intervention, { readonly kind: 'relay' }>
+type Relayed = Extract<Action, { readonly kind: 'relay' }>
 
 /** A request as it enters the world. */
 export interface Entering {

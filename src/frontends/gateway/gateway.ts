@@ -26,7 +26,7 @@ const PEER_PORT = 2380
 const CLIENT_PORT = 2379
 
 /** Without a clock an outside request lets this much time pass at most. */
-const MOST_PATIENCE_US = 10_000_000
+const MAX_TIMEOUT_US = 10_000_000
 /** One that waits for a change: until it is taken in, and what has changed already is on its way. */
 const PARKING_US = 20_000
 /** What a request has set off reaches others who wait. */
@@ -172,7 +172,7 @@ export class Gateway {
   /** Without a clock: lets the time pass that this request needs. */
   private answer(request: OutsideRequest): void {
     const { run } = this.session
-    const by = run.now + (request.isWait ? PARKING_US : MOST_PATIENCE_US)
+    const by = run.now + (request.isWait ? PARKING_US : MAX_TIMEOUT_US)
     this.session.letPass(() => run.runUntil(() => request.heard === 'all', { by }))
     if (this.open.size > 0) this.letPass(SETTLING_US)
     void this.matchDoors()

@@ -7,7 +7,7 @@ const SERVICE_PORT = 8087
 /** Last part of the service's address; its further hosts come before it, the machines after. */
 const SERVICE_PLACE = 10
 const FURTHER_PLACES = [8, 9]
-const MOST_MACHINES = 254 - SERVICE_PLACE
+const MAX_MACHINES = 254 - SERVICE_PLACE
 const DEFAULT_BASE = '127.0.0'
 
 /**
@@ -51,7 +51,7 @@ const isPublic = (discovery: Discovery): boolean =>
 function placesOf(scenario: Scenario, base: string): ReadonlyMap<string, string> {
   const publicBase = blockAfter(base)
   const { discovery, machines } = scenario
-  if (machines.length > MOST_MACHINES) refuseCrowd(machines.length)
+  if (machines.length > MAX_MACHINES) refuseCrowd(machines.length)
   const places = new Map<string, string>()
   if (discovery !== null) {
     const at = `${base}.${SERVICE_PLACE}`
@@ -85,8 +85,8 @@ function blockAfter(base: string): string {
 function refuseCrowd(count: number): never {
   throwIssue({
     code: 'GATEWAY_TOO_MANY_MACHINES',
-    message: `The scenario has ${count} machines; one block of loopback addresses holds ${MOST_MACHINES}.`,
-    hint: `Leave out machines until there are ${MOST_MACHINES} at most.`,
+    message: `The scenario has ${count} machines; one block of loopback addresses holds ${MAX_MACHINES}.`,
+    hint: `Leave out machines until there are ${MAX_MACHINES} at most.`,
   })
 }
 

@@ -94,7 +94,7 @@ export function readUnusual(error: ParseError, socket: Socket): IncomingMessage 
 }
 
 /** A first line that a port finds where several protocols meet; longer ones are none of HTTP's to it. */
-const MOST_FIRST_LINE = 4094
+const MAX_FIRST_LINE = 4094
 
 /**
  * Whether what a parser complains about begins as a request of HTTP does.
@@ -103,7 +103,7 @@ const MOST_FIRST_LINE = 4094
  */
 export function isHttp({ rawPacket }: ParseError): boolean {
   const [first = ''] = rawPacket?.toString('latin1').split(/\r?\n/) ?? []
-  return first.length <= MOST_FIRST_LINE && /^\S+ \S+ HTTP\/1\.\d$/.test(first)
+  return first.length <= MAX_FIRST_LINE && /^\S+ \S+ HTTP\/1\.\d$/.test(first)
 }
 
 /** Answers a request that Node has handed out together with its connection, which ends with it. */

@@ -17,9 +17,9 @@ export function sayPace(pace: Pace): string {
 /** Events handled in one go; then sockets have their turn. */
 const EVENTS_IN_ONE_GO = 5_000
 /** The longest sleep: faults and ports may change without a request. */
-const LONGEST_SLEEP_MS = 200
+const MAX_SLEEP_MS = 200
 /** Further behind than this the world does not catch up: it would only fall back further. */
-const MOST_BEHIND_US = 2_000_000
+const MAX_BEHIND_US = 2_000_000
 
 /** Lets the time of a session pass beside the real one. With the manual pace it does nothing. */
 export class Ticker {
@@ -76,11 +76,11 @@ export class Ticker {
     })
     this.onPassed()
     if (end.kind === 'budget-spent') {
-      if (this.presentUs - run.now > MOST_BEHIND_US) this.anchor()
+      if (this.presentUs - run.now > MAX_BEHIND_US) this.anchor()
       else this.kick()
       return
     }
     const sleepMs = (run.nextEventAt - this.presentUs) / 1000 / this.factor
-    this.timer = setTimeout(this.pass, Math.min(Math.max(sleepMs, 0), LONGEST_SLEEP_MS))
+    this.timer = setTimeout(this.pass, Math.min(Math.max(sleepMs, 0), MAX_SLEEP_MS))
   }
 }

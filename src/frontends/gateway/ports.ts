@@ -50,7 +50,7 @@ const USUAL_PLACE = '127.0.0.1:2379'
 const RETRY_MS = 1000
 
 /** The most bytes of a request line and its headers. Source: Go 1.19, net/http, DefaultMaxHeaderBytes. */
-const MOST_HEADER_BYTES = 1_048_576
+const MAX_HEADER_BYTES = 1_048_576
 
 /**
  * Real listeners for simulated ones: they open and close with them, so that a port nobody listens on
@@ -135,7 +135,7 @@ export class Doors {
   }
 
   private httpServer(door: Door, isShared: boolean): HttpServer {
-    const options = { maxHeaderSize: MOST_HEADER_BYTES, requireHostHeader: false }
+    const options = { maxHeaderSize: MAX_HEADER_BYTES, requireHostHeader: false }
     // Go takes a line feed alone, and chunks beside a length.
     const lenient = { ...options, insecureHTTPParser: true }
     const server = createServer({ ...lenient, keepAliveTimeout: 0, requestTimeout: 0 })

@@ -15,7 +15,7 @@ export type StreamListener = (stream: ServerHttp2Stream, headers: IncomingHttpHe
 const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n')
 
 /** Megabytes that one connection may hold at once: many clients send everything by one. */
-const MOST_SESSION_MB = 1024
+const MAX_SESSION_MB = 1024
 
 /**
  * A server that tells HTTP/1.1 from HTTP/2 by the first bytes of a connection, as the client ports of etcd 3.4 do.
@@ -23,7 +23,7 @@ const MOST_SESSION_MB = 1024
  * Source: etcd v3.4.23, embed/serve.go, serve; cmux v0.1.4.
  */
 export function sharedEntrance(http: HttpServer, onStream: StreamListener): Server {
-  const http2 = createHttp2Server({ maxSessionMemory: MOST_SESSION_MB })
+  const http2 = createHttp2Server({ maxSessionMemory: MAX_SESSION_MB })
   http2.on('stream', onStream)
   http2.on('sessionError', () => {})
   return createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {

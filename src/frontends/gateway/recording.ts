@@ -1,5 +1,5 @@
 import type { WrittenScenario } from '../../harness/scenario/write.ts'
-import { writeScenario } from '../../harness/scenario/write.ts'
+import { serializeScenario } from '../../harness/scenario/write.ts'
 import type { Session } from './session.ts'
 
 /**
@@ -8,7 +8,7 @@ import type { Session } from './session.ts'
  */
 export function recordingOf({ run }: Session): WrittenScenario {
   // An outside request stops the world in the middle of a moment; a scenario ends after one.
-  run.runUntil(Math.max(run.now, ...run.interventions.slice(-1).map(({ at }) => at)))
+  run.runUntil(Math.max(run.now, ...run.actions.slice(-1).map(({ at }) => at)))
   const scenario = run.recorded()
-  return writeScenario({ ...scenario, title: `Session with: ${scenario.title}` })
+  return serializeScenario({ ...scenario, title: `Session with: ${scenario.title}` })
 }

@@ -1,8 +1,8 @@
 import type { SimTime } from '../../base/time.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import type { RunEnd } from '../../sim/kernel/run-loop.ts'
-import type { Intervention } from '../../world/runtime/action.ts'
+import type { StopReason } from '../../sim/kernel/run-loop.ts'
+import type { Action } from '../../world/runtime/action.ts'
 import type { Recorded } from '../../world/trace/event.ts'
 
 /** Who wants to hear what becomes of a relayed request: its `client.*` events in order. */
@@ -17,7 +17,7 @@ export interface SessionOptions {
 }
 
 /** So often the world may break while it is let go on once. */
-const MOST_BREAKS = 100
+const MAX_BREAKS = 100
 
 /** A world as it was. */
 interface Copy {
@@ -59,8 +59,8 @@ export class Session {
    *
    * @param run Calls `runUntil` of the world.
    */
-  letPass(run: () => RunEnd): RunEnd {
-    for (let breaks = 0; breaks < MOST_BREAKS; breaks += 1) {
+  letPass(run: () => StopReason): StopReason {
+    for (let breaks = 0; breaks < MAX_BREAKS; breaks += 1) {
       try {
         return run()
       } catch (thrown) {
@@ -76,7 +76,7 @@ export class Session {
    * @returns When: one microsecond from now, since everything due now has happened.
    * @throws {SimError} when it names what does not exist; nothing is done then.
    */
-  act(does: Intervention): SimTime {
+  act(does: Action): SimTime {
     const at = this.current.now + 1
     this.current.plan(at, does)
     return at

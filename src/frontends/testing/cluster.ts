@@ -9,7 +9,7 @@ import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { PACKAGE_FOLDER } from '../../package.ts'
 
 /** The documents that the package brings along, and where their clusters listen. */
-const EDITIONS = {
+const ETCD_VERSIONS = {
   '0.4': {
     port: 4001,
     token: '506f6c1bc729377252232a0121247119',
@@ -26,7 +26,7 @@ const EDITIONS = {
 } as const
 
 /** Which etcd runs on the machines. */
-export type Edition = keyof typeof EDITIONS
+export type EtcdVersion = keyof typeof ETCD_VERSIONS
 
 /** More machines than a cluster has members. */
 const MOST = 9
@@ -39,14 +39,14 @@ const known = new Map<string, Scenario>()
  *
  * @throws {SimError} TESTING_BAD_SIZE.
  */
-export function clusterOf(size: number, edition: Edition): Scenario {
+export function clusterOf(size: number, edition: EtcdVersion): Scenario {
   const key = `${size} ${edition}`
   const cluster = known.get(key) ?? buildCluster(size, edition)
   known.set(key, cluster)
   return cluster
 }
 
-function buildCluster(size: number, edition: Edition): Scenario {
+function buildCluster(size: number, edition: EtcdVersion): Scenario {
   if (!Number.isInteger(size) || size < 1 || size > MOST) {
     throwIssue({
       code: 'TESTING_BAD_SIZE',
@@ -54,7 +54,7 @@ function buildCluster(size: number, edition: Edition): Scenario {
       hint: `Give a whole number from 1 to ${MOST}, such as 3, or a scenario of your own.`,
     })
   }
-  const { token, file, boots } = EDITIONS[edition]
+  const { token, file, boots } = ETCD_VERSIONS[edition]
   const userData = readFileSync(join(PACKAGE_FOLDER, 'scenarios/user-data', file), 'utf8')
   return scenario({
     title: `A cluster of ${size}`,
@@ -78,7 +78,7 @@ function buildCluster(size: number, edition: Edition): Scenario {
 export function urlOf({ machines, edition }: Scenario, name: string): string {
   const machine = machines.find((one) => one.name === name)
   if (machine !== undefined) {
-    return `http://${machine.privateIpv4 || machine.publicIpv4}:${EDITIONS[edition].port}`
+    return `http://${machine.privateIpv4 || machine.publicIpv4}:${ETCD_VERSIONS[edition].port}`
   }
   const known = machines.map((one) => one.name).join(', ')
   return throwIssue({

@@ -1,12 +1,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
-import { judgeRun } from '../../harness/run/run.ts'
+import { evaluateRun } from '../../harness/run/run.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { lastRows } from '../../harness/run/view/last-rows.ts'
-import { traceRun } from '../../harness/run/view/trace.ts'
+import { serializeTrace } from '../../harness/run/view/trace.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import { writeScenario } from '../../harness/scenario/write.ts'
+import { serializeScenario } from '../../harness/scenario/write.ts'
 import { packageVersion } from '../../package.ts'
 
 /** Where failures leave their stories, from the working directory. */
@@ -123,17 +123,17 @@ function writeSteps({ run, allow }: FailedRun, { title, place, why }: Written): 
       text: `violated: ${invariant}`,
       place: null,
     }))
-  const { yaml, files } = writeScenario({ ...story, expect })
+  const { yaml, files } = serializeScenario({ ...story, expect })
   for (const [name, bytes] of files) write(name, Buffer.from(bytes, 'latin1'))
   return write(`${place}.yaml`, yaml)
 }
 
 /** As a trace: nobody but the test can repeat it. */
 function writeTrace(run: Simulation, { title, place, why }: Written): string {
-  const judged = judgeRun(run, { kind: 'time-reached', at: run.now, events: run.events })
+  const judged = evaluateRun(run, { kind: 'time-reached', at: run.now, events: run.events })
   const story = { ...judged.scenario.story, why }
   const scenario = { ...judged.scenario, title, story }
-  const lines = traceRun({ ...judged, scenario }, { version: packageVersion() })
+  const lines = serializeTrace({ ...judged, scenario }, { version: packageVersion() })
   return write(`${place}.ndjson`, `${[...lines].join('\n')}\n`)
 }
 

@@ -7,7 +7,7 @@
 import fc from 'fast-check'
 import { throwIssue } from '../../base/errors.ts'
 import { ms, type SimTime, seconds } from '../../base/time.ts'
-import type { Intervention } from '../../world/runtime/action.ts'
+import type { Action } from '../../world/runtime/action.ts'
 import { DrawnFaults } from './fault-arbitrary.ts'
 import { type FaultKind, KINDS, type Kind, sayFault } from './fault-kinds.ts'
 import { brokenWith, type Fault } from './fault-plan.ts'
@@ -203,7 +203,7 @@ const endOf = ({ at, lasts, does }: Fault): number =>
 const overlaps = (one: Fault, other: Fault): boolean =>
   one.at <= endOf(other) && other.at <= endOf(one)
 
-function struckBy(does: Intervention): string {
+function struckBy(does: Action): string {
   if (does.kind === 'partition') return does.groups[0]?.[0] ?? ''
   if (does.kind === 'member') return does.change.member
   return 'machine' in does ? String(does.machine) : 'from' in does ? does.from : ''

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../base/text/duration.ts'
 import { ms, seconds } from '../../base/time.ts'
-import type { Intervention } from '../../world/runtime/action.ts'
+import type { Action } from '../../world/runtime/action.ts'
 import type { Fault } from './fault-plan.ts'
 
 /** What can go wrong; `wipe` is a power cut that takes the disk, `member` strikes one off the list for good. */
@@ -21,9 +21,9 @@ export interface Kind {
   /** Shares in what is drawn. Who is alone or stood still, and does not know it, finds out most mistakes. */
   readonly shares: number
   /** @param strength Above 0, up to 1; most kinds know no degrees. */
-  readonly strike: (host: string, strength: number) => Intervention
+  readonly strike: (host: string, strength: number) => Action
   /** Empty for faults of other kinds. */
-  readonly say: (does: Intervention) => string
+  readonly say: (does: Action) => string
 }
 
 const crash = (disk: 'kept' | 'wiped'): Kind => ({

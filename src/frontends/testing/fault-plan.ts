@@ -1,7 +1,7 @@
 import type { SimTime } from '../../base/time.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { isFault } from '../../harness/scenario/steps/registry.ts'
-import type { Intervention } from '../../world/runtime/action.ts'
+import type { Action } from '../../world/runtime/action.ts'
 
 /**
  * Something that goes wrong for a while: plain data that can be printed, saved and shrunk.
@@ -13,7 +13,7 @@ export interface Fault {
   /** From the moment when the cluster is up, or from power-on: see `from`. */
   readonly at: SimTime
   readonly lasts: SimTime
-  readonly does: Intervention
+  readonly does: Action
 }
 
 /** What invariant broke in the last world with these faults: a counterexample tells it. */
@@ -83,12 +83,12 @@ export class FaultPlan {
     }
   }
 
-  private act(does: Intervention): void {
+  private act(does: Action): void {
     this.run.plan(this.run.now, does)
   }
 
   /** The fault with the names of machines that it strikes now; undefined when it strikes nobody. */
-  private settle(does: Intervention): Intervention | undefined {
+  private settle(does: Action): Action | undefined {
     let isVain = false
     const text = JSON.stringify(does, (_, value: unknown) => {
       if (value !== 'leader' && value !== 'follower') return value
@@ -98,7 +98,7 @@ export class FaultPlan {
     })
     if (isVain) return undefined
     // The same fields with values of the same types.
-    const found = JSON.parse(text) as Intervention
+    const found = JSON.parse(text) as Action
     if (found.kind === 'partition') return { ...found, groups: this.wholeGroups(found.groups) }
     if (found.kind === 'member') return this.memberChange(found)
     if (!isFault(found) || WITHOUT_NAME.has(found.kind)) return found
@@ -121,7 +121,7 @@ export class FaultPlan {
   }
 
   /** A change of the members with the addresses of the machine that it is about. */
-  private memberChange(does: Extract<Intervention, { readonly kind: 'member' }>): Intervention {
+  private memberChange(does: Extract<Action, { readonly kind: 'member' }>): Action {
     const { change } = does
     const machine = this.run.scenario.machines.find(({ name }) => name === change.member)
     const ip = machine?.privateIpv4 ?? ''

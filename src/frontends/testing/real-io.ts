@@ -5,7 +5,7 @@ const realSetImmediate = setImmediate
 const realSetTimeout = setTimeout
 const realNow = performance.now.bind(performance)
 /** Longest real time that a file or a digest may take, in milliseconds. */
-const MOST_MS = 5000
+const MAX_MS = 5000
 
 /** How often it is asked for at once whether work is done. */
 const TURNS = 50
@@ -100,7 +100,7 @@ export async function outsideWork(): Promise<void> {
     })
     const [first] = left
     if (first === undefined) return
-    if (realNow() - since < MOST_MS) continue
+    if (realNow() - since < MAX_MS) continue
     jobs.clear()
     throw new Error(`The code waits for something outside of the simulation: ${first[1].what}.`)
   }

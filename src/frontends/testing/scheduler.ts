@@ -89,7 +89,7 @@ interface Thrown {
 }
 
 /** Reads of a clock between two moments: beyond, code waits for a time that comes only when it rests. */
-const MOST_READS = 1_000_000
+const MAX_READS = 1_000_000
 
 /**
  * Lets code of one's own act in virtual time: one thing at a time, always in the same order. Before the next
@@ -195,7 +195,7 @@ export class Stage {
   /** The clock of a machine, for code that reads it. */
   readClock(machine: string): MachineClock {
     this.reads += 1
-    if (this.reads > MOST_READS) {
+    if (this.reads > MAX_READS) {
       throw new Error(
         `The code on ${machine} waits by reading the clock, which stands still while code runs. Let it wait by a timer.`,
       )

@@ -6,9 +6,9 @@ import type { SimTime } from '../../base/time.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import type { SimulationOptions } from '../../harness/run/simulation-options.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import type { BugSwitch } from '../../world/runtime/bug-hooks.ts'
-import type { Stamped } from '../../world/runtime/trace-record.ts'
-import { clusterOf, type Edition } from './cluster.ts'
+import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
+import type { StampedEvent } from '../../world/runtime/trace-record.ts'
+import { clusterOf, type EtcdVersion } from './cluster.ts'
 import { BrokenInvariant, tellStory } from './failure.ts'
 import { brokenWith, type Fault, FaultPlan } from './fault-plan.ts'
 import { Stage } from './scheduler.ts'
@@ -18,7 +18,7 @@ import { awaitCluster, World } from './world.ts'
 /** What kind of world it is, and what goes wrong in it. */
 export interface WorldOptions {
   /** Which etcd runs in a cluster that is given by its size; `3.4` when left out. */
-  readonly edition?: Edition
+  readonly edition?: EtcdVersion
   /** Equal seeds, equal worlds. */
   readonly seed?: number | string
   /** When each machine is powered on, in their order. */
@@ -27,11 +27,11 @@ export interface WorldOptions {
   /** What the times of faults count from, and when the test begins; `up` when left out. */
   readonly from?: 'up' | 'power-on'
   /** Bugs that are planted, by name or of one's own. */
-  readonly bugs?: readonly (string | BugSwitch)[]
+  readonly bugs?: readonly (string | InjectedBug)[]
   /** Programs of one's own, which `start` interventions and units of the machines can name. */
   readonly programs?: NonNullable<SimulationOptions['programs']>
   /** What must stay true besides the invariants of the package. All are checked at the end. */
-  readonly invariants?: readonly Invariant<unknown, Stamped>[]
+  readonly invariants?: readonly Invariant<unknown, StampedEvent>[]
   /** Names of invariants that may break here. */
   readonly allow?: readonly string[]
   /** Of the story that a failure leaves in `.etcdsim/`. */

@@ -1,9 +1,9 @@
 import {
-  checkLinearizability,
-  type Linearizability,
+  checkV2Linearizability,
+  type LinearizabilityResult,
 } from '../../analysis/linearizability/v2-checker.ts'
 import { clientHistory } from '../../analysis/linearizability/v2-history.ts'
-import { checkKeysLinearizability } from '../../analysis/linearizability/v3-checker.ts'
+import { checkV3Linearizability } from '../../analysis/linearizability/v3-checker.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { minutes, type SimTime, seconds } from '../../base/time.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
@@ -54,7 +54,7 @@ export interface WorldParts {
 }
 
 /** How long a cluster may take until it is up, or has recovered. */
-const PATIENCE = minutes(1)
+const TIMEOUT = minutes(1)
 /** A leader that lasts this long is not about to be deposed by machines that have just come back. */
 const CALM = seconds(5)
 /** How often it is looked whether the cluster is up. */
@@ -161,7 +161,7 @@ export class World {
    *
    * @throws {Error} when it takes longer than `within`, a minute when left out; it says who stands how.
    */
-  settle(within: SimTime = PATIENCE): void {
+  settle(within: SimTime = TIMEOUT): void {
     this.refuseInLive('settle')
     const { run } = this
     this.faults.endAll()
@@ -184,7 +184,7 @@ export class World {
    * @throws what escapes from the code. An error says so when it waits for something outside of the simulation.
    */
   live(app: App, options: LiveOptions = {}): Promise<void> {
-    const { on = this.machines, lasts = PATIENCE, restarts = true } = options
+    const { on = this.machines, lasts = TIMEOUT, restarts = true } = options
     for (const machine of on) if (machine !== 'operator') this.url(machine)
     const until = this.run.now + lasts
     const code = (life: Life) => app(life.machine, clientOf(life))
@@ -233,9 +233,9 @@ export class World {
    * alone. Reads of version 3 say by themselves whether they may. An `etcdctl` that asks the member on its own machine
    * leaves no trace: where one has written, let it ask another's, as `{ etcdctl: { run, via: 'operator', to: 'm1' } }`.
    */
-  linearizability(options: { readonly staleReads?: boolean } = {}): Linearizability {
+  linearizability(options: { readonly staleReads?: boolean } = {}): LinearizabilityResult {
     const members = this.run.members()
-    const keys = checkKeysLinearizability(this.run.chronicle, { members })
+    const keys = checkV3Linearizability(this.run.trace, { members })
     if (keys.kind !== 'linearizable') return keys
     const old = this.oldLinearizability(options)
     return old.kind === 'linearizable'
@@ -243,15 +243,15 @@ export class World {
       : old
   }
 
-  private oldLinearizability({ staleReads = false }): Linearizability {
-    const history = clientHistory(this.run.chronicle)
-    if (staleReads) return checkLinearizability(history)
+  private oldLinearizability({ staleReads = false }): LinearizabilityResult {
+    const history = clientHistory(this.run.trace)
+    if (staleReads) return checkV2Linearizability(history)
     const operations = history.operations.map((operation) => {
       const { method, url } = operation
       if (method !== 'GET' || /[?&](quorum|wait)=/.test(url)) return operation
       return { ...operation, url: `${url}${url.includes('?') ? '&' : '?'}quorum=true` }
     })
-    return checkLinearizability({ ...history, operations })
+    return checkV2Linearizability({ ...history, operations })
   }
 
   private refuseOldEdition(): void {
@@ -292,7 +292,7 @@ function clientOf(life: Life): Client {
 export function awaitCluster({ run, faults, judge }: WorldParts, atLeast: number): void {
   const { machines } = run.scenario
   if (machines.every(({ bare }) => bare)) return
-  const by = Math.max(...machines.map(({ bootsAt }) => bootsAt ?? 0)) + PATIENCE
+  const by = Math.max(...machines.map(({ bootsAt }) => bootsAt ?? 0)) + TIMEOUT
   const least = Math.max(1, atLeast)
   for (; !isUp(run, least); faults.advance(run.now + GLANCE)) {
     judge()

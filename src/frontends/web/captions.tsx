@@ -8,7 +8,7 @@ import {
   ask,
   asTold,
   cursor,
-  film,
+  playback,
   focus,
   here,
   isBusy,
@@ -16,7 +16,7 @@ import {
   picture,
   preview,
   reel,
-  sayMoment,
+  formatTime,
   tab,
 } from './state.ts'
 
@@ -40,7 +40,7 @@ export function Story() {
 }
 
 function Steps() {
-  const isOver = cursor.value === film.value.pictures.length - 1
+  const isOver = cursor.value === playback.value.pictures.length - 1
   const after = storyAfter(ask.value.story)
   const goOn = (): void => {
     if (after === undefined) sheet.value = 'stories'
@@ -92,8 +92,8 @@ function showAll(): void {
 
 function Say() {
   const { title, why, remember, isCut } = reel.value
-  const stop = film.value.stops[here.value]
-  const isOver = cursor.value === film.value.pictures.length - 1
+  const stop = playback.value.stops[here.value]
+  const isOver = cursor.value === playback.value.pictures.length - 1
   // Before anything has happened: what it is all about.
   if (stop === undefined || (cursor.value === 0 && why !== '')) {
     return <Sentence text={why === '' ? title : why} note="" />
@@ -105,7 +105,7 @@ function Say() {
   if (asked !== null && isAsked.value) return <Guess say={say} guess={asked} />
   const isGuessed = asked !== null && (isOver || asked.step === here.value)
   const end = isCut
-    ? `So much happens that the film ends here, at ${sayMoment(picture.value.t)}.`
+    ? `So much happens that the film ends here, at ${formatTime(picture.value.t)}.`
     : isTold && remember
   const last = (isGuessed && sayGuess(asked, isOver)) || (isOver && end) || ''
   const more = note && `In reality: ${note}`

@@ -1,5 +1,5 @@
 import { sayFailure } from '../../analysis/render/format-event.ts'
-import type { Film, JournalRow } from '../../analysis/render/playback/playback.ts'
+import type { Playback, JournalRow } from '../../analysis/render/playback/playback.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import type { Recorded } from '../../world/trace/event.ts'
 import type { Fault } from './fault.ts'
@@ -68,7 +68,7 @@ function sayCommand(event: Recorded['event'], line: string | undefined, printed:
 }
 
 /** A film with more lines in the journals of its machines. */
-export function withRows(film: Film, rows: readonly JournalRow[]): Film {
-  if (rows.length === 0) return film
-  return { ...film, journal: [...film.journal, ...rows].sort((a, b) => a.seq - b.seq) }
+export function withRows(playback: Playback, rows: readonly JournalRow[]): Playback {
+  if (rows.length === 0) return playback
+  return { ...playback, journal: [...playback.journal, ...rows].sort((a, b) => a.seq - b.seq) }
 }

@@ -13,7 +13,7 @@ export interface Difference {
 
 /** Where a run leaves another one; null when both tell the same. */
 export function differenceOf(here: Simulation, there: Simulation): Difference | null {
-  const found = firstDivergence(here.chronicle, there.chronicle)
+  const found = firstDivergence(here.trace, there.trace)
   return found === undefined
     ? null
     : { seq: found.seq, here: sayEvent(found.left), there: sayEvent(found.right) }

@@ -1,6 +1,6 @@
 import type { SimTime } from '../../base/time.ts'
 import { days } from '../../base/time.ts'
-import type { Intervention } from '../../world/runtime/action.ts'
+import type { Action } from '../../world/runtime/action.ts'
 
 /** Something broken, or mended, by whoever watches. Short enough for an address. */
 export interface Fault {
@@ -32,10 +32,10 @@ export const WEEK = days(7)
  * What a fault does to the world; undefined for a week that passes, which does nothing to it, and for what is typed,
  * which the engine must read.
  */
-export function interventionOf(
+export function actionOf(
   { does, who }: Fault,
   machines: readonly string[],
-): Intervention | undefined {
+): Action | undefined {
   const [one = '', other = ''] = who.split('~')
   const id = nameOfLink(who)
   switch (does) {

@@ -6,7 +6,7 @@ import { Save } from './export-dialog.tsx'
 import { sayFault } from './fault.ts'
 import { lens } from './machine-view.ts'
 import { load, openFile, playSeed, switchTo, takeBack, takeBackCommands } from './player.ts'
-import { ask, asTold, isEdited, lessons, reel, sayMoment } from './state.ts'
+import { ask, asTold, isEdited, lessons, reel, formatTime } from './state.ts'
 import { addressNow } from './url-state.ts'
 
 /** What can lie over the page. */
@@ -98,7 +98,7 @@ function Chip({ say, at, isShort, takeBack }: ChipProps) {
       aria-label={`Take back: ${say}`}
       onClick={takeBack}
     >
-      <span>{at === undefined ? say : `${say} at ${sayMoment(at)}`}</span>
+      <span>{at === undefined ? say : `${say} at ${formatTime(at)}`}</span>
       <span aria-hidden="true">×</span>
     </button>
   )

@@ -2,7 +2,7 @@ import { computed, signal } from '@preact/signals'
 import type { Picture } from '../../analysis/render/playback/frames.ts'
 import type { Actor } from '../../analysis/render/playback/scene.ts'
 import type { Hearings } from './contact-intervals.ts'
-import { cursor, film, picture } from './state.ts'
+import { cursor, playback, picture } from './state.ts'
 
 /** The machine through whose eyes the stage is seen, with all that it heard; null for nobody's. */
 export const lens = signal<{ readonly name: string; readonly hearings: Hearings } | null>(null)
@@ -16,7 +16,7 @@ export const seen = computed((): Picture => {
   if (eyes === null) return picture.value
   const { name, hearings } = eyes
   const { actors, t } = picture.value
-  const before = film.value.pictures.slice(0, cursor.value + 1)
+  const before = playback.value.pictures.slice(0, cursor.value + 1)
   const heard = hearings[name] ?? []
   const actorOf = (other: string, actor: Actor): Actor => {
     if (other === name) return actor

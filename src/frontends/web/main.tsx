@@ -12,10 +12,10 @@ import { listenToKeys } from './shortcuts.ts'
 import { Stage } from './stage.tsx'
 import {
   ask,
-  breaches,
+  violations,
   chosen,
   cursor,
-  film,
+  playback,
   focus,
   isBusy,
   isDockOpen,
@@ -48,12 +48,12 @@ function Page() {
 /** On narrow windows: the dock's current line, which opens it. */
 function NowLine() {
   const { seq } = picture.value
-  const line = film.value.journal.findLast((one) => one.machine === focus.value && one.seq <= seq)
+  const line = playback.value.journal.findLast((one) => one.machine === focus.value && one.seq <= seq)
   return (
     <button type="button" class="now-line" onClick={() => (isDockOpen.value = true)}>
       <time>{sayTime(line?.t ?? 0)}</time>
       <span>
-        <JournalText text={line?.text ?? `${focus.value} $ journalctl -u ${film.value.unit}`} />
+        <JournalText text={line?.text ?? `${focus.value} $ journalctl -u ${playback.value.unit}`} />
       </span>
     </button>
   )
@@ -70,7 +70,7 @@ function open(hash: string): boolean {
   const { value: now } = ask
   const isShown =
     story === now.story && seed === now.seed && faults.length + now.faults.length === 0
-  const at = (loaded: Reel): number => positionOf(loaded.film.pictures, asked.seq)
+  const at = (loaded: Reel): number => positionOf(loaded.playback.pictures, asked.seq)
   if (isShown) {
     seek(at(reel.value))
     void lookAs(asked)
@@ -94,7 +94,7 @@ performance.mark('shown')
 // A broken rule is told where it is explained.
 let known = 0
 effect(() => {
-  const count = breaches.value.length
+  const count = violations.value.length
   if (count > known) tab.value = 'checks'
   known = count
 })

@@ -1,18 +1,18 @@
 import { INVARIANTS } from '../../analysis/invariants/registry.ts'
-import type { Film } from '../../analysis/render/playback/playback.ts'
+import type { Playback } from '../../analysis/render/playback/playback.ts'
 import { type Issue, SimError } from '../../base/errors.ts'
 import { hours, seconds } from '../../base/time.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
-import { filmRun } from '../../harness/run/view/film.ts'
+import { playbackRun } from '../../harness/run/view/film.ts'
 import { parseScenario } from '../../harness/scenario/parse.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { readTyped, TYPED } from '../../harness/scenario/shell-command.ts'
 import { documentIssues } from '../../harness/scenario/user-data-issues.ts'
-import type { RunEnd } from '../../sim/kernel/run-loop.ts'
-import type { Intervention } from '../../world/runtime/action.ts'
+import type { StopReason } from '../../sim/kernel/run-loop.ts'
+import type { Action } from '../../world/runtime/action.ts'
 import { commandsOf, typedOf, withRows } from './commands.ts'
 import { STORY } from './documents.ts'
-import { type Fault, interventionOf, WEEK } from './fault.ts'
+import { type Fault, actionOf, WEEK } from './fault.ts'
 
 /** Texts of stories by name, and of the files beside them by path. */
 export interface Library {
@@ -55,7 +55,7 @@ export interface Reel {
   /** Date of the beginning, in microseconds since 1970. */
   readonly startUs: number
   readonly machines: readonly { readonly name: string; readonly ip: string }[]
-  readonly film: Film
+  readonly playback: Playback
   /** True when the film ends before the story does: more happens than can be shown. */
   readonly isCut: boolean
   /** Number of the event that answers what was typed last; null when nothing was. */
@@ -114,14 +114,14 @@ export function runOf(ask: Ask, library: Library): Simulation {
 }
 
 /** Quiet times pass at once; where somebody asks for votes a week long, nobody wants to wait for all of it. */
-const [SLICE, MOST_EVENTS] = [hours(1), 30_000]
+const [SLICE, MAX_EVENTS] = [hours(1), 30_000]
 
 /** Runs to the end, or until too much has happened to be shown. What is done after a week gets as much room again. */
-export function runToEnd(simulation: Simulation, { faults }: Ask): RunEnd {
+export function runToEnd(simulation: Simulation, { faults }: Ask): StopReason {
   const { endsAt } = simulation.scenario
-  const most = MOST_EVENTS * (faults.length - faults.findLastIndex(({ does }) => does === 'week'))
+  const most = MAX_EVENTS * (faults.length - faults.findLastIndex(({ does }) => does === 'week'))
   let end = simulation.runUntil(Math.min(endsAt, SLICE))
-  while (simulation.now < endsAt && simulation.chronicle.length < most) {
+  while (simulation.now < endsAt && simulation.trace.length < most) {
     end = simulation.runUntil(Math.min(endsAt, simulation.now + SLICE))
   }
   return end
@@ -136,7 +136,7 @@ function withFaults(scenario: Scenario, faults: readonly Fault[]): Scenario {
   let story = scenario
   for (const [position, fault] of faults.entries()) {
     const at = fault.at + 1
-    const found = interventionOf(fault, names)
+    const found = actionOf(fault, names)
     const does =
       fault.does === 'type'
         ? readTyped(typedOf(fault, position), scenario)
@@ -151,7 +151,7 @@ function withFaults(scenario: Scenario, faults: readonly Fault[]): Scenario {
 }
 
 /** A new machine in an old one's place has an empty disk. */
-const diskOf = ({ does, who }: Fault): readonly Intervention[] =>
+const diskOf = ({ does, who }: Fault): readonly Action[] =>
   does === 'new' ? [{ kind: 'wipe', machine: who }] : []
 
 function delayed(story: Scenario, from: number): Scenario {
@@ -175,7 +175,7 @@ function reelOf(simulation: Simulation, ask: Ask, library: Library): Reel {
   const isOther =
     !(STORY in edits) && Object.entries(edits).some(([file, text]) => text !== library.files[file])
   const { rows, answers } = commandsOf(simulation, faults)
-  const told = filmRun(simulation, {
+  const told = playbackRun(simulation, {
     answers,
     changedAt: isOther ? 0 : change === undefined ? null : change.at + 1,
     pauses: faults.filter(({ does }) => does === 'week').map(({ at }) => at),
@@ -199,7 +199,7 @@ function reelOf(simulation: Simulation, ask: Ask, library: Library): Reel {
       name,
       ip: privateIpv4 ?? publicIpv4 ?? '',
     })),
-    film: withRows(told, rows),
+    playback: withRows(told, rows),
     isCut: simulation.now < scenario.endsAt,
     answered: answers.at(-1) ?? null,
     checks: INVARIANTS.map(({ name, claim }) => ({ name, claim })),

@@ -11,7 +11,7 @@ import {
   asTold,
   chosen,
   cursor,
-  film,
+  playback,
   here,
   isBusy,
   isDockOpen,
@@ -40,7 +40,7 @@ export function seek(to: number): void {
   // Through its eyes nobody reads what others write.
   chosen.value = lens.value?.name ?? null
   const from = cursor.value
-  cursor.value = Math.max(0, Math.min(film.value.pictures.length - 1, to))
+  cursor.value = Math.max(0, Math.min(playback.value.pictures.length - 1, to))
   askAgain(from)
 }
 
@@ -48,11 +48,11 @@ export function seek(to: number): void {
 export function next(): void {
   // Whoever goes on does not want to guess.
   if (isAsked.value) guess.value = null
-  const { stops } = film.value
+  const { stops } = playback.value
   const isTold = cursor.value >= (stops[here.value]?.last ?? 0)
   const end = stops[isTold && !isPlaying.value ? here.value + 1 : here.value]?.last
   if (end === undefined) return
-  const stop = breachBefore(end) ?? end
+  const stop = violationBefore(end) ?? end
   const isKnown = stops.find(({ last }) => last === end)?.isKnown === true
   if (isPlaying.value || isKnown || matchMedia('(prefers-reduced-motion: reduce)').matches) {
     seek(stop)
@@ -62,9 +62,9 @@ export function next(): void {
 }
 
 /** Position of the next broken rule up to a position: it stops the film. */
-function breachBefore(end: number): number | undefined {
-  const { pictures, breaches } = film.value
-  const next = breaches.find(({ seq }) => seq > picture.value.seq)
+function violationBefore(end: number): number | undefined {
+  const { pictures, violations } = playback.value
+  const next = violations.find(({ seq }) => seq > picture.value.seq)
   if (next === undefined) return undefined
   const at = positionOf(pictures, next.seq)
   return at <= end ? at : undefined
@@ -85,7 +85,7 @@ function play(end: number): void {
 }
 
 /** Goes to the end of the step before; from the first one to the very beginning. */
-export const back = (): void => seek(film.value.stops[here.value - 1]?.last ?? 0)
+export const back = (): void => seek(playback.value.stops[here.value - 1]?.last ?? 0)
 
 let worker: Worker | undefined
 let count = 0
@@ -233,7 +233,7 @@ export async function openFile(file: File): Promise<readonly Issue[]> {
 /** Position of the last picture at a time. */
 const positionAt =
   (t: number) =>
-  ({ film: { pictures } }: Reel): number =>
+  ({ playback: { pictures } }: Reel): number =>
     pictures.findLastIndex((one) => one.t <= t)
 
 /** Lets chance decide in another way, or as the story does when no seed is given. */
@@ -251,7 +251,7 @@ export async function breakNow({ does, who }: Pick<Fault, 'does' | 'who'>): Prom
   const { faults } = ask.value
   const fault = { at: t, does, who }
   const wanted = { ...ask.value, faults: [...faults.filter(({ at }) => at <= t), fault] }
-  await load(wanted, ({ film: { pictures } }) =>
+  await load(wanted, ({ playback: { pictures } }) =>
     does === 'week'
       ? pictures.findLastIndex((one) => one.t <= t + WEEK)
       : pictures.findIndex((one) => one.t > t),
@@ -264,7 +264,7 @@ export async function switchTo(story: string): Promise<void> {
   const [step, name] = [cursor.value === 0 ? -1 : here.value, chosen.value]
   await load(
     asTold(story),
-    ({ film: { stops } }) => stops[Math.min(step, stops.length - 1)]?.last ?? 0,
+    ({ playback: { stops } }) => stops[Math.min(step, stops.length - 1)]?.last ?? 0,
   )
   if (reel.value.machines.some((machine) => machine.name === name)) chosen.value = name
 }
@@ -275,7 +275,7 @@ export async function typeOn(machine: string, line: string): Promise<boolean> {
   const faults = ask.value.faults.filter(({ at }) => at <= t)
   const fault = { at: t, does: 'type', who: `${machine} ${line}` } as const
   const wanted = { ...ask.value, faults: [...faults, fault] }
-  await load(wanted, ({ film: { pictures }, answered }) => positionOf(pictures, answered ?? 0))
+  await load(wanted, ({ playback: { pictures }, answered }) => positionOf(pictures, answered ?? 0))
   if (ask.value !== wanted) return false
   chosen.value = machine
   return true

@@ -31,11 +31,11 @@ export function askAgain(from: number): void {
 
 const NOBODY = 'nobody else'
 /** With more machines it would be a lottery. */
-const MOST_ANSWERS = 6
+const MAX_ANSWERS = 6
 
 /** Asks who will lead when the leader is lost; null for faults that leave it in its place, or another one. */
 export function guessOn(
-  { film: { pictures, lanes } }: Reel,
+  { playback: { pictures, lanes } }: Reel,
   before: Picture,
   { does, who }: Pick<Fault, 'does' | 'who'>,
 ): Guess | null {
@@ -49,7 +49,7 @@ export function guessOn(
   const isOver = cursor.value === pictures.length - 1
   const answers = [...others, NOBODY]
   if (!isLost || isOver || others.some((name) => leads(before, name))) return null
-  if (others.length < 2 || answers.length > MOST_ANSWERS) return null
+  if (others.length < 2 || answers.length > MAX_ANSWERS) return null
   const right = others.filter((name) => leads(pictures.at(-1), name))
   return { answers, right: right.length > 0 ? right : [NOBODY], said: null, step: here.value }
 }

@@ -1,9 +1,9 @@
 import { castLines } from '../../analysis/render/walk/asciicast.ts'
-import { judgeRun, type Run } from '../../harness/run/run.ts'
+import { evaluateRun, type Run } from '../../harness/run/run.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
-import { traceRun } from '../../harness/run/view/trace.ts'
+import { serializeTrace } from '../../harness/run/view/trace.ts'
 import { walkRunPieces } from '../../harness/run/view/walk.ts'
-import { writeScenario } from '../../harness/scenario/write.ts'
+import { serializeScenario } from '../../harness/scenario/write.ts'
 import { type Ask, type Library, runToEnd, scenarioOf } from './play.ts'
 
 /** Files that tell a run: the story, its events as `etcdsim trace` prints them, and a recording for terminals. */
@@ -19,10 +19,10 @@ const WIDTH = 80
  */
 export function writeRun(ask: Ask, library: Library, as: SavedAs): string {
   const scenario = scenarioOf(ask, library)
-  if (as === 'yaml') return writeScenario(scenario).yaml
+  if (as === 'yaml') return serializeScenario(scenario).yaml
   const simulation = Simulation.start(scenario)
-  const run = judgeRun(simulation, runToEnd(simulation, ask))
-  const lines = as === 'cast' ? castOf(run) : traceRun(run, { version: library.version })
+  const run = evaluateRun(simulation, runToEnd(simulation, ask))
+  const lines = as === 'cast' ? castOf(run) : serializeTrace(run, { version: library.version })
   return `${[...lines].join('\n')}\n`
 }
 

@@ -1,7 +1,7 @@
 import { askWhatBreaks, stopBreaking } from './captions.tsx'
 import { copyLink, sheet } from './header.tsx'
 import { back, next, seeAs, seek } from './player.ts'
-import { chosen, cursor, film, focus, isDockOpen, isPlaying, preview, reel, tab } from './state.ts'
+import { chosen, cursor, playback, focus, isDockOpen, isPlaying, preview, reel, tab } from './state.ts'
 
 const KEYS: Readonly<Record<string, () => void>> = {
   ArrowRight: next,
@@ -10,7 +10,7 @@ const KEYS: Readonly<Record<string, () => void>> = {
   '.': () => seek(cursor.value + 1),
   ',': () => seek(cursor.value - 1),
   Home: () => seek(0),
-  End: () => seek(film.value.pictures.length - 1),
+  End: () => seek(playback.value.pictures.length - 1),
   b: () => (preview.value === undefined ? askWhatBreaks() : stopBreaking()),
   l: () => void seeAs(focus.value),
   y: () => void copyLink(),

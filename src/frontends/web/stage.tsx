@@ -2,14 +2,14 @@ import { computed } from '@preact/signals'
 import type { Picture } from '../../analysis/render/playback/frames.ts'
 import { cutBetween } from '../../analysis/render/playback/partitions.ts'
 import type { Actor } from '../../analysis/render/playback/scene.ts'
-import type { Breach } from '../../analysis/render/playback/violations.ts'
+import type { PlaybackViolation } from '../../analysis/render/playback/violations.ts'
 import { ListSheet } from './dock/registry-card.tsx'
-import { interventionOf } from './fault.ts'
+import { actionOf } from './fault.ts'
 import { NOTE_CELL, PHONE, planStage, roundPath, type StagePlan, tipPath, wayOf } from './layout.ts'
 import { lens, seen } from './machine-view.ts'
 import { Message } from './message.tsx'
 import { type Size, useSize } from './size.ts'
-import { breaches, chosen, film, focus, picture, preview, reel, sayVotes, tab } from './state.ts'
+import { violations, chosen, playback, focus, picture, preview, reel, sayVotes, tab } from './state.ts'
 
 /** The picture: the list, the machines, and who speaks to whom. */
 export function Stage() {
@@ -23,7 +23,7 @@ export function Stage() {
 
 /** The most rows that the list ever has. */
 const rows = computed(
-  () => new Set(film.value.pictures.flatMap(({ list }) => Object.keys(list))).size,
+  () => new Set(playback.value.pictures.flatMap(({ list }) => Object.keys(list))).size,
 )
 
 function Scene({ width, height }: Size) {
@@ -32,7 +32,7 @@ function Scene({ width, height }: Size) {
   const plan = planStage({ width, height, machines: names, rows: rows.value || null })
   const shown = seen.value
   // A machine cannot see that a rule is broken.
-  const breach = lens.value === null ? breaches.value.at(-1) : undefined
+  const violation = lens.value === null ? violations.value.at(-1) : undefined
   return (
     <svg width={width} height={height} role="group" aria-label={sayScene(shown)}>
       <defs>
@@ -55,9 +55,9 @@ function Scene({ width, height }: Size) {
       {severedLinks(shown, names).map((link) => (
         <Severed key={`${link.from} ${link.to}`} plan={plan} link={link} />
       ))}
-      {breach !== undefined && <Bracket plan={plan} breach={breach} />}
+      {violation !== undefined && <Bracket plan={plan} violation={violation} />}
       {machines.map(({ name, ip }) => (
-        <Machine key={name} plan={plan} name={name} ip={ip} breach={breach} />
+        <Machine key={name} plan={plan} name={name} ip={ip} violation={violation} />
       ))}
       {shown.talk !== null && <Message key={shown.seq} plan={plan} talk={shown.talk} />}
     </svg>
@@ -73,7 +73,7 @@ const sayScene = ({ actors }: Picture): string =>
 function islandsShown({ islands }: Picture, names: readonly string[]): Picture['islands'] {
   const fault = preview.value
   if (fault === null || fault === undefined) return islands
-  const does = interventionOf({ ...fault, at: 0 }, names)
+  const does = actionOf({ ...fault, at: 0 }, names)
   if (fault.does === 'heal') return []
   return does?.kind === 'partition' && does.groups[0] ? [...islands, does.groups[0]] : islands
 }
@@ -142,8 +142,8 @@ function Island({ plan, group }: { plan: StagePlan; group: readonly string[] }) 
   )
 }
 
-function Bracket({ plan, breach }: { plan: StagePlan; breach: Breach }) {
-  const places = breach.machines.flatMap((name) => plan.at.get(name) ?? [])
+function Bracket({ plan, violation }: { plan: StagePlan; violation: PlaybackViolation }) {
+  const places = violation.machines.flatMap((name) => plan.at.get(name) ?? [])
   const xs = places.map(({ x }) => x)
   const [left, right] = [Math.min(...xs), Math.max(...xs)]
   const [first] = places
@@ -152,14 +152,14 @@ function Bracket({ plan, breach }: { plan: StagePlan; breach: Breach }) {
   const high = plan.sheet === null ? 62 : 24
   const r = Math.min(12, (right - left) / 2)
   const letter = plan.width < 700 ? 9 : 12
-  const reach = (breach.short.length * letter) / 2 + 8
+  const reach = (violation.short.length * letter) / 2 + 8
   const middle = Math.max(reach, Math.min(plan.width - reach, (left + right) / 2))
   const path = `M${left} ${y}V${y - high + r}a${r} ${r} 0 0 1 ${r} ${-r}H${right - r}a${r} ${r} 0 0 1 ${r} ${r}V${y}`
   return (
     <g class="breach">
       {right > left && <path class="claim" d={path} pathLength="1" />}
       <text class="fault big aside" x={middle} y={y - high - 16}>
-        {breach.short}
+        {violation.short}
       </text>
     </g>
   )
@@ -172,17 +172,17 @@ interface MachineProps {
   readonly plan: StagePlan
   readonly name: string
   readonly ip: string
-  readonly breach: Breach | undefined
+  readonly violation: PlaybackViolation | undefined
 }
 
-function Machine({ plan, name, ip, breach }: MachineProps) {
+function Machine({ plan, name, ip, violation }: MachineProps) {
   const actor = shownActor(name)
   const place = plan.at.get(name)
   if (actor === undefined || place === undefined) return null
   const { box, hasWords } = plan
   const half = box / 2
   const isGuilty =
-    film.value.hasTerms && actor.mark === 'leader' && breach?.machines.includes(name) === true
+    playback.value.hasTerms && actor.mark === 'leader' && violation?.machines.includes(name) === true
   const note = noteOf(name, ip, actor)
   const choose = (): void => {
     chosen.value = name
@@ -262,10 +262,10 @@ function shortened(text: string, room: number, letter: number): string {
 
 function noteOf(name: string, ip: string, { word, term }: Actor): string {
   const { t } = picture.value
-  const boot = film.value.boots[name]?.find((at) => at >= t)
+  const boot = playback.value.boots[name]?.find((at) => at >= t)
   if (word === 'off' && boot !== undefined) return `boots at ${sayAbout(boot)}`
   // Whether others have another term, a machine cannot see.
-  const hasTerms = film.value.hasTerms || lens.value !== null
+  const hasTerms = playback.value.hasTerms || lens.value !== null
   return hasTerms && term !== null ? `term ${term}` : ip
 }
 

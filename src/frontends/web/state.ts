@@ -83,28 +83,28 @@ const NOTHING: Picture = {
 }
 
 /** The film of the run that is shown. */
-export const film = computed(() => reel.value.film)
+export const playback = computed(() => reel.value.playback)
 /** The moment that is shown. */
-export const picture = computed(() => film.value.pictures[cursor.value] ?? NOTHING)
+export const picture = computed(() => playback.value.pictures[cursor.value] ?? NOTHING)
 /** Position of the step that is told; -1 for a film without any. */
-export const here = computed(() => stopAt(film.value.stops, cursor.value))
+export const here = computed(() => stopAt(playback.value.stops, cursor.value))
 /** Broken rules up to now. */
-export const breaches = computed(() =>
-  film.value.breaches.filter(({ seq }) => seq <= picture.value.seq),
+export const violations = computed(() =>
+  playback.value.violations.filter(({ seq }) => seq <= picture.value.seq),
 )
 /** The machine whose journal is shown. */
 export const focus = computed(() => chosen.value ?? picture.value.focus)
 
 /** Whether a machine has had a vote up to now: clients and standbys never have one. */
 export const hasVote = (name: string): boolean =>
-  film.value.lanes[name]?.some(
+  playback.value.lanes[name]?.some(
     ({ mark, from }) => from <= cursor.value && /^(asks|follower|leader)$/.test(mark),
   ) === true
 
 /** Whether machines that reach each other are a majority: `2 of 3 can commit`; empty when none has a vote. */
 export function sayVotes(group: readonly string[]): string {
   if (!group.some(hasVote)) return ''
-  const count = Object.keys(film.value.lanes).filter(hasVote).length
+  const count = Object.keys(playback.value.lanes).filter(hasVote).length
   const { actors } = picture.value
   const running = group.filter((name) => hasVote(name) && actors[name]?.term !== null).length
   return `${running} of ${count} ${running * 2 > count ? 'can' : 'cannot'} commit`
@@ -133,7 +133,7 @@ export function positionOf(pictures: readonly Picture[], seq: number): number {
 }
 
 /** The same within a sentence: `4.974 s`. */
-export const sayMoment = (t: number): string => `${sayTime(t)}${t < 3_600_000_000 ? ' s' : ''}`
+export const formatTime = (t: number): string => `${sayTime(t)}${t < 3_600_000_000 ? ' s' : ''}`
 
 /** Seconds with three digits: `4.974`; in long runs days and hours stand before them. */
 export function sayTime(t: number): string {

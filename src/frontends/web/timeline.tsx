@@ -1,17 +1,17 @@
 import type { Span } from '../../analysis/render/playback/frames.ts'
-import type { Film } from '../../analysis/render/playback/playback.ts'
+import type { Playback } from '../../analysis/render/playback/playback.ts'
 import { seek } from './player.ts'
 import { guess } from './quiz.ts'
 import { useSize } from './size.ts'
 import {
-  breaches,
+  violations,
   cursor,
-  film,
+  playback,
   here,
   picture,
   preview,
   reel,
-  sayMoment,
+  formatTime,
   sayTime,
 } from './state.ts'
 
@@ -25,7 +25,7 @@ const lineOf = (width: number): Line =>
   width < 700 ? { left: 28, right: width - 28 } : { left: 72, right: width - 32 }
 
 /** Every step is equally wide, its pictures equally spaced within it. */
-function xOf({ stops }: Film, at: number, { left, right }: Line): number {
+function xOf({ stops }: Playback, at: number, { left, right }: Line): number {
   const wide = (right - left) / Math.max(1, stops.length)
   const position = stops.findLastIndex(({ first }) => first <= at)
   const stop = stops[position]
@@ -39,14 +39,14 @@ export function Time() {
   const [element, size] = useSize<HTMLDivElement>()
   const width = size.value?.width ?? 0
   const line = lineOf(width)
-  const { pictures, stops } = film.value
+  const { pictures, stops } = playback.value
   const isNarrow = width < 700
   const wide = (line.right - line.left) / Math.max(1, stops.length - (isNarrow ? 1 : 0))
   const { t } = picture.value
   const pick = ({ clientX, currentTarget, buttons }: PointerEvent): void => {
     if (buttons !== 1 || !(currentTarget instanceof Element)) return
     const wanted = clientX - currentTarget.getBoundingClientRect().left
-    seek(pictures.findLastIndex((_, at) => xOf(film.value, at, line) <= wanted + 1))
+    seek(pictures.findLastIndex((_, at) => xOf(playback.value, at, line) <= wanted + 1))
   }
   return (
     <div class="time" ref={element}>
@@ -82,12 +82,12 @@ export function Time() {
 }
 
 function Lanes({ width, line }: { width: number; line: Line }) {
-  const shown = film.value
+  const shown = playback.value
   const names = reel.value.machines.map(({ name }) => name)
   const pitch = Math.min(24, 72 / names.length)
   const now = xOf(shown, cursor.value, line)
   const isBreaking = preview.value !== undefined
-  const time = sayMoment(picture.value.t)
+  const time = formatTime(picture.value.t)
   const half = time.length * 3.4 + 10
   const middle = Math.min(now, width - half - 4)
   return (
@@ -119,7 +119,7 @@ function Lanes({ width, line }: { width: number; line: Line }) {
         </text>
       )}
       <path class="cursor" d={`M${now} 0V88`} />
-      {breaches.value.length > 0 && <Alarm x={now} names={names} pitch={pitch} />}
+      {violations.value.length > 0 && <Alarm x={now} names={names} pitch={pitch} />}
       <rect class="pill" x={middle - half} y="84" width={half * 2} height="24" rx="12" />
       <text class="on-now" x={middle} y="100">
         {time}
@@ -129,9 +129,9 @@ function Lanes({ width, line }: { width: number; line: Line }) {
 }
 
 function Alarm({ x, names, pitch }: { x: number; names: readonly string[]; pitch: number }) {
-  const breach = breaches.value.at(-1)
-  if (breach === undefined || breach.seq !== picture.value.seq) return null
-  const y = 20 + Math.max(0, names.indexOf(breach.machines.at(-1) ?? '')) * pitch
+  const violation = violations.value.at(-1)
+  if (violation === undefined || violation.seq !== picture.value.seq) return null
+  const y = 20 + Math.max(0, names.indexOf(violation.machines.at(-1) ?? '')) * pitch
   return (
     <g>
       <circle class="alarm" cx={x} cy={y} r="9" />
@@ -181,7 +181,7 @@ function Leads({ span, a, b, y, high, now, isLater }: LeadsProps) {
   const begin = done > 48 ? a : Math.max(a, now)
   const top = y - high / 2
   const radius = Math.min(3, high / 2)
-  const words = film.value.hasTerms ? `term ${span.term}` : 'leader'
+  const words = playback.value.hasTerms ? `term ${span.term}` : 'leader'
   return (
     <g>
       {isLater && (

@@ -1,14 +1,14 @@
-import type { BugSwitch } from '../../world/runtime/bug-hooks.ts'
+import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
 import { stormOf } from '../fuzz/generate.ts'
-import { type Breach, breachesOf, runOut } from './failure.ts'
+import { type PlaybackViolation, violationsOf, runOut } from './failure.ts'
 import { type Shrunk, shrink } from './shrink.ts'
 import type { SearchWish } from './shrinker.ts'
 
 /** Whether random search finds a planted bug. */
 export interface BugScore {
-  readonly bug: BugSwitch
+  readonly bug: InjectedBug
   /** The storm that found it; null when none did. */
-  readonly found: { readonly word: string; readonly seed: string; readonly breach: Breach } | null
+  readonly found: { readonly word: string; readonly seed: string; readonly violation: PlaybackViolation } | null
   /** Storms that were run. */
   readonly storms: number
 }
@@ -25,10 +25,10 @@ export interface ScoreWish {
  * Looks for planted bugs by storms, one seed after the other from 1 on: all bugs by turns, until each is found or
  * the search is over.
  */
-export function* scoreBugs(bugs: readonly BugSwitch[], wish: ScoreWish): Generator<BugScore> {
+export function* scoreBugs(bugs: readonly InjectedBug[], wish: ScoreWish): Generator<BugScore> {
   let left = bugs
   for (let seed = 1; left.length > 0 && seed <= wish.most; seed += 1) {
-    const missed: BugSwitch[] = []
+    const missed: InjectedBug[] = []
     for (const bug of left) {
       if (wish.isOver?.() === true) {
         for (const one of [...missed, ...left.slice(left.indexOf(bug))]) {
@@ -36,9 +36,9 @@ export function* scoreBugs(bugs: readonly BugSwitch[], wish: ScoreWish): Generat
         }
         return
       }
-      const breach = breachBy(bug, `${seed}`)
-      if (breach === undefined) missed.push(bug)
-      else yield { bug, found: { word: wordFor(bug), seed: `${seed}`, breach }, storms: seed }
+      const violation = violationBy(bug, `${seed}`)
+      if (violation === undefined) missed.push(bug)
+      else yield { bug, found: { word: wordFor(bug), seed: `${seed}`, violation }, storms: seed }
     }
     left = missed
   }
@@ -46,17 +46,17 @@ export function* scoreBugs(bugs: readonly BugSwitch[], wish: ScoreWish): Generat
 }
 
 /** The smallest story that shows a bug, from the storm that found it. */
-export function shrinkScored(bug: BugSwitch, seed: string, wish: SearchWish): Shrunk {
+export function shrinkScored(bug: InjectedBug, seed: string, wish: SearchWish): Shrunk {
   const story = stormOf({ edition: editionOf(bug), isBeyond: false }, seed)
   return shrink(story, { ...wish, bugs: [bug.name] })
 }
 
 /** Only machines of etcd 0.4 ask whether they may found a cluster. */
-const editionOf = ({ name }: BugSwitch) => (name === 'assume-dead-means-new' ? '0.4' : '3.4')
+const editionOf = ({ name }: InjectedBug) => (name === 'assume-dead-means-new' ? '0.4' : '3.4')
 
-const wordFor = (bug: BugSwitch): string => `storm:${editionOf(bug)}`
+const wordFor = (bug: InjectedBug): string => `storm:${editionOf(bug)}`
 
-function breachBy(bug: BugSwitch, seed: string): Breach | undefined {
+function violationBy(bug: InjectedBug, seed: string): PlaybackViolation | undefined {
   const story = stormOf({ edition: editionOf(bug), isBeyond: false }, seed)
-  return breachesOf(runOut(story, [bug.name]))[0]
+  return violationsOf(runOut(story, [bug.name]))[0]
 }

@@ -18,10 +18,10 @@ export const REACHABLE: readonly string[] = [
 ]
 
 /** What a storm has come to, sorted; empty for a story, which says itself what it is about. */
-export function reachedIn({ scenario, chronicle }: Run): readonly string[] {
+export function reachedIn({ scenario, trace }: Run): readonly string[] {
   if (scenario.storm === undefined) return []
   const reached = new Set<string>()
-  for (const { event } of chronicle) {
+  for (const { event } of trace) {
     if (event.kind === 'action.applied') reached.add(`fault ${event.does.kind}`)
     else if (event.kind === 'client.responded') reached.add(`answer ${event.status}`)
     else if (event.kind === 'client.failed') reached.add('no answer')

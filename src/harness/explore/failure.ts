@@ -7,7 +7,7 @@ export type BrokenRule =
   | { readonly kind: 'expectation'; readonly claim: Claim['kind'] }
 
 /** A rule that was broken, with when it showed and a sentence about it. */
-export interface Breach {
+export interface PlaybackViolation {
   readonly rule: BrokenRule
   /** Whole microseconds of the run. */
   readonly at: number
@@ -15,12 +15,12 @@ export interface Breach {
 }
 
 /** Most events of one try: a healthy minute has some ten thousand. */
-const MOST_EVENTS = 400_000
+const MAX_EVENTS = 400_000
 
 /** Runs a scenario to its end, without judging more than is asked. */
 export function runOut(story: Scenario, bugs: readonly string[]): Simulation {
   const run = Simulation.start(story, { bugs, keepSteps: false })
-  run.runUntil(story.endsAt, { maxEvents: MOST_EVENTS })
+  run.runUntil(story.endsAt, { maxEvents: MAX_EVENTS })
   return run
 }
 
@@ -32,11 +32,11 @@ const STRIDE_US = 1_000_000
  * The breach of a rule in a story. An invariant may also be broken a little after the end, and the run goes no
  * further than that; an expectation has its own time.
  */
-export function breachIn(story: Scenario, rule: BrokenRule): Breach | undefined {
-  if (rule.kind === 'expectation') return breachOf(runOut(story, []), rule)
+export function violationIn(story: Scenario, rule: BrokenRule): PlaybackViolation | undefined {
+  if (rule.kind === 'expectation') return violationOf(runOut(story, []), rule)
   const run = Simulation.start(story, { keepSteps: false })
   for (let until = story.endsAt; until <= story.endsAt + LATER_US; until += STRIDE_US) {
-    const { kind } = run.runUntil(until, { maxEvents: MOST_EVENTS })
+    const { kind } = run.runUntil(until, { maxEvents: MAX_EVENTS })
     const broken = run.violations().find(({ invariant }) => invariant === rule.name)
     if (broken !== undefined) return { rule, at: broken.at, claim: broken.claim }
     if (kind === 'budget-spent') return undefined
@@ -45,7 +45,7 @@ export function breachIn(story: Scenario, rule: BrokenRule): Breach | undefined 
 }
 
 /** What a run has broken, invariants first; each rule once. */
-export function breachesOf(run: Simulation): readonly Breach[] {
+export function violationsOf(run: Simulation): readonly PlaybackViolation[] {
   const meant = new Set(
     run.scenario.expect.flatMap(({ claims }) =>
       claims.flatMap((claim) => (claim.kind === 'violated' ? [claim.invariant] : [])),
@@ -54,13 +54,13 @@ export function breachesOf(run: Simulation): readonly Breach[] {
   const broken = run
     .violations()
     .filter(({ invariant }) => !meant.has(invariant))
-    .map(({ invariant: name, at, claim }): Breach => {
+    .map(({ invariant: name, at, claim }): PlaybackViolation => {
       return { rule: { kind: 'invariant', name }, at, claim }
     })
   const missed = run
     .expectations()
     .filter(({ holds }) => !holds)
-    .map(({ expectation, found }): Breach => {
+    .map(({ expectation, found }): PlaybackViolation => {
       const claim = `Expected { ${expectation.text} }, but ${found}.`
       return { rule: ruleOf(expectation), at: run.now, claim }
     })
@@ -82,5 +82,5 @@ const ruleOf = ({ claims: [claim] }: Expectation): BrokenRule => ({
 })
 
 /** The breach of this rule in a run; undefined when it was kept. */
-const breachOf = (run: Simulation, rule: BrokenRule): Breach | undefined =>
-  breachesOf(run).find((breach) => sayRule(breach.rule) === sayRule(rule))
+const violationOf = (run: Simulation, rule: BrokenRule): PlaybackViolation | undefined =>
+  violationsOf(run).find((violation) => sayRule(violation.rule) === sayRule(rule))

@@ -8,9 +8,9 @@ const TERMS: ReadonlySet<string> = new Set(['raft.term-started'])
  *
  * Source: etcd v0.4.9, goraft, server.go, processRequestVoteRequest.
  */
-export function flawIn({ scenario, chronicle }: Run): string | null {
+export function flawIn({ scenario, trace }: Run): string | null {
   if (scenario.storm?.edition !== '0.4') return null
-  for (const { event } of chronicle.of(TERMS)) {
+  for (const { event } of trace.of(TERMS)) {
     if (event.kind === 'raft.term-started' && event.term === REMOVED_TERM) {
       return 'in etcd 0.4 a member that knows nobody yet tells candidates that they were removed'
     }

@@ -1,4 +1,4 @@
-import type { Intervention } from '../../world/runtime/action.ts'
+import type { Action } from '../../world/runtime/action.ts'
 import { DEFAULT_NETWORK } from '../../world/runtime/config.ts'
 import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
 
@@ -10,7 +10,7 @@ export const isFounding = ({ at, does }: ScenarioStep): boolean =>
   at < FOUNDED_US && does.every(({ kind }) => kind === 'start')
 
 /** What is done besides the founding of the cluster: faults, requests and everything else, in order. */
-function deedsOf({ steps }: Pick<Scenario, 'steps'>): readonly Intervention[] {
+function deedsOf({ steps }: Pick<Scenario, 'steps'>): readonly Action[] {
   const started = new Set<string>()
   return steps.flatMap(({ at, does }) =>
     does.filter((done) => {

@@ -1,14 +1,14 @@
 import { formatDuration } from '../../base/text/duration.ts'
-import type { Intervention } from '../../world/runtime/action.ts'
+import type { Action } from '../../world/runtime/action.ts'
 import { addressOf } from '../../world/runtime/config.ts'
-import type { ChronicleView } from '../../world/trace/trace-store.ts'
+import type { Trace } from '../../world/trace/trace-store.ts'
 import type { Expectation, Moment, Scenario, ScenarioStep } from '../scenario/scenario.ts'
 
 /** The same story with names in place of roles: whoever was the leader then is struck. */
-export function settled(story: Scenario, chronicle: ChronicleView): Scenario {
+export function settled(story: Scenario, trace: Trace): Scenario {
   if (!story.steps.some(({ does }) => does.some(({ kind }) => kind === 'find'))) return story
   const steps: ScenarioStep[] = []
-  for (const { t, event } of chronicle) {
+  for (const { t, event } of trace) {
     if (event.kind !== 'action.applied' || event.does.kind === 'find') continue
     steps.push({ at: t, does: [event.does] })
   }
@@ -46,13 +46,13 @@ export function withoutMachine(story: Scenario, name: string, heir: string): Sce
   }
 }
 
-function redirected(does: Intervention, ask: (url: string) => string): Intervention {
+function redirected(does: Action, ask: (url: string) => string): Action {
   if (does.kind === 'request') return { ...does, url: ask(does.url) }
   return does.kind === 'member' ? { ...does, endpoint: ask(does.endpoint) } : does
 }
 
 /** What is left of an intervention; nothing when it was about this machine. */
-function withoutName(does: Intervention, name: string): readonly Intervention[] {
+function withoutName(does: Action, name: string): readonly Action[] {
   if (does.kind === 'partition') {
     const groups = does.groups
       .map((group) => group.filter((one) => one !== name))
@@ -146,8 +146,8 @@ export const rounder = (timeUs: number): readonly number[] =>
   ROUND.filter((unit) => timeUs % unit !== 0).map((unit) => Math.round(timeUs / unit) * unit)
 
 /** Ways to say less about a deed, the plainest first: no end, nothing about a disk, a round time. */
-export function plainer(does: Intervention): readonly Intervention[] {
-  const variants: Intervention[] = []
+export function plainer(does: Action): readonly Action[] {
+  const variants: Action[] = []
   if ('lastsUs' in does && does.lastsUs !== undefined) {
     const { lastsUs, ...endless } = does
     variants.push(endless)

@@ -1,7 +1,7 @@
 import { throwIssue } from '../../base/errors.ts'
 import { withSeed } from '../fuzz/generate.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { type Breach, breachesOf, runOut, sayRule } from './failure.ts'
+import { type PlaybackViolation, violationsOf, runOut, sayRule } from './failure.ts'
 import { decisionsIn } from './scenario-size.ts'
 import { settled } from './shrink-steps.ts'
 import { Search, type SearchWish } from './shrinker.ts'
@@ -17,7 +17,7 @@ export interface ShrinkWish extends SearchWish {
 /** The smallest story found. */
 export interface Shrunk {
   readonly story: Scenario
-  readonly breach: Breach
+  readonly violation: PlaybackViolation
   /** See `decisionsIn`. */
   readonly decisions: number
   readonly tries: number
@@ -39,7 +39,7 @@ export function shrink(story: Scenario, wish: ShrinkWish = {}): Shrunk {
   const bugs = [...new Set([...story.bugs, ...own])]
   const { storm: _, ...begun } = { ...withSeed(story, seed), seed, bugs, file: null, fails: null }
   const run = runOut(begun, [])
-  const [first] = breachesOf(run)
+  const [first] = violationsOf(run)
   if (first === undefined) {
     return throwIssue({
       code: 'SHRINK_NOTHING_BROKEN',
@@ -48,15 +48,15 @@ export function shrink(story: Scenario, wish: ShrinkWish = {}): Shrunk {
     })
   }
   const search = new Search(begun, first, wish)
-  search.try(settled(begun, run.chronicle))
+  search.try(settled(begun, run.trace))
   search.work()
-  const { best, breach, tries, isMinimal } = search
-  return { story: best, breach, decisions: decisionsIn(best), tries, isMinimal }
+  const { best, violation, tries, isMinimal } = search
+  return { story: best, violation, decisions: decisionsIn(best), tries, isMinimal }
 }
 
 /** What a shrunk story says of itself. */
-export function nameShrunk({ story, breach }: Shrunk, from: string): Scenario {
-  const rule = sayRule(breach.rule)
+export function nameShrunk({ story, violation }: Shrunk, from: string): Scenario {
+  const rule = sayRule(violation.rule)
   return {
     ...story,
     name: 'shrunk',

@@ -2,7 +2,7 @@ import { SimError } from '../../base/errors.ts'
 import { ms, seconds } from '../../base/time.ts'
 import { DEFAULT_NETWORK } from '../../world/runtime/config.ts'
 import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
-import { type Breach, breachesOf, breachIn, runOut } from './failure.ts'
+import { type PlaybackViolation, violationsOf, violationIn, runOut } from './failure.ts'
 import {
   decisionsIn,
   hasPlainNetwork,
@@ -45,12 +45,12 @@ const SNAPSHOT_COUNTS = [1, 2, 5, 10, 20]
 
 /** So many steps are few enough to leave out any neighbours. */
 const FEW_STEPS = 20
-const MOST_NEIGHBOURS = 4
+const MAX_NEIGHBOURS = 4
 
 /** A search for the smallest story that breaks a rule: it holds the best one so far. */
 export class Search {
   best: Scenario
-  breach: Breach
+  violation: PlaybackViolation
   tries = 0
   private readonly wish: SearchWish
   private readonly tried = new Set<string>()
@@ -59,9 +59,9 @@ export class Search {
   private mayLackFounders = false
   private smallest: Scenario | undefined
 
-  constructor(best: Scenario, breach: Breach, wish: SearchWish) {
+  constructor(best: Scenario, violation: PlaybackViolation, wish: SearchWish) {
     this.best = best
-    this.breach = breach
+    this.violation = violation
     this.wish = wish
   }
 
@@ -101,22 +101,22 @@ export class Search {
     if (this.isEnded || this.tried.has(text)) return false
     this.tried.add(text)
     this.tries += 1
-    const breach = this.breachIn(story)
-    if (breach === undefined) return false
-    const isInvariant = breach.rule.kind === 'invariant'
-    const ended = isInvariant ? { ...endedAt(story, breach.at), expect: [] } : story
+    const violation = this.violationIn(story)
+    if (violation === undefined) return false
+    const isInvariant = violation.rule.kind === 'invariant'
+    const ended = isInvariant ? { ...endedAt(story, violation.at), expect: [] } : story
     const twin = { ...ended, bugs: [] }
-    if (story.bugs.length > 0 && breachesOf(runOut(twin, [])).length > 0) return false
+    if (story.bugs.length > 0 && violationsOf(runOut(twin, [])).length > 0) return false
     this.best = ended
-    this.breach = breach
+    this.violation = violation
     this.wish.onProgress?.(decisionsIn(ended), this.tries)
     return true
   }
 
   /** Undefined also for a story that cannot be told any more, as it names what is gone. */
-  private breachIn(story: Scenario): Breach | undefined {
+  private violationIn(story: Scenario): PlaybackViolation | undefined {
     try {
-      return breachIn(story, this.breach.rule)
+      return violationIn(story, this.violation.rule)
     } catch (error) {
       if (error instanceof SimError) return undefined
       throw error
@@ -128,12 +128,12 @@ export class Search {
    * the rule is an expectation.
    */
   private get isTelling(): boolean {
-    return this.breach.rule.kind === 'invariant' || this.best.bugs.length > 0
+    return this.violation.rule.kind === 'invariant' || this.best.bugs.length > 0
   }
 
   /** Drops other expectations, and the time after the breach. */
   private onlyWhatMatters(): void {
-    const { rule, at } = this.breach
+    const { rule, at } = this.violation
     if (rule.kind === 'invariant') {
       this.try({ ...endedAt(this.best, at), expect: [] })
       return
@@ -198,7 +198,7 @@ export class Search {
   private fewerSteps(): void {
     let size = Math.ceil(this.best.steps.length / 2)
     for (;;) {
-      const stride = this.best.steps.length <= FEW_STEPS && size <= MOST_NEIGHBOURS ? 1 : size
+      const stride = this.best.steps.length <= FEW_STEPS && size <= MAX_NEIGHBOURS ? 1 : size
       for (let from = this.best.steps.length - size; from > -size; from -= stride) {
         const steps = this.best.steps.filter((step, position) => {
           return position < from || position >= from + size || this.isNeeded(step)
@@ -206,7 +206,7 @@ export class Search {
         if (steps.length < this.best.steps.length) this.try({ ...this.best, steps })
       }
       if (size <= 1) return
-      size = size <= MOST_NEIGHBOURS ? size - 1 : Math.max(MOST_NEIGHBOURS, Math.ceil(size / 2))
+      size = size <= MAX_NEIGHBOURS ? size - 1 : Math.max(MAX_NEIGHBOURS, Math.ceil(size / 2))
     }
   }
 

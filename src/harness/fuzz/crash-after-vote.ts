@@ -1,7 +1,7 @@
 import { ms, seconds } from '../../base/time.ts'
-import type { Intervention } from '../../world/runtime/action.ts'
+import type { Action } from '../../world/runtime/action.ts'
 import type { Aftermath, Strike, Target } from './fault-generator.ts'
-import type { Dice } from './prng-streams.ts'
+import type { FuzzRandom } from './prng-streams.ts'
 
 const STARTED = ms(3)
 /** Members that have just started find each other first. */
@@ -17,14 +17,14 @@ const CAUGHT_UP = seconds(3)
  *
  * Source: Raft paper, figure 2: term and vote are persistent.
  */
-export function secondVote(dice: Dice, target: Target): Strike | undefined {
+export function secondVote(random: FuzzRandom, target: Target): Strike | undefined {
   const { machines, room, electionUs, leftUs, starting } = target
   const span = 8 * electionUs
   if (machines.length !== 3 || room < 1 || starting === undefined || leftUs < span) {
     return undefined
   }
-  const [winner = '', voter = '', sleeper = ''] = dice.shuffle('election', machines)
-  const kill = (machine: string): Intervention => {
+  const [winner = '', voter = '', sleeper = ''] = random.shuffle('election', machines)
+  const kill = (machine: string): Action => {
     return { kind: 'kill', machine, program: 'etcd', signal: 'SIGKILL' }
   }
   // The votes are asked for when a timeout has passed, or up to two; the voter's disk takes most of a further one.
@@ -32,7 +32,7 @@ export function secondVote(dice: Dice, target: Target): Strike | undefined {
   const slowUs = STARTED + CONNECTED + Math.floor((electionUs * 3) / 5)
   // Who starts later asks for votes later.
   const headStartUs = Math.floor((electionUs * 2) / 5)
-  const share = dice.between('election struck', 24, 31)
+  const share = random.between('election struck', 24, 31)
   const struckUs = STARTED + CONNECTED + Math.floor((electionUs * share) / 10)
   const slow = { kind: 'slow-disk', machine: voter, byUs: syncUs } as const
   const apart = { kind: 'partition', groups: [[winner], [voter, sleeper]] } as const

@@ -1,7 +1,7 @@
 import type { Micros } from '../../base/time.ts'
-import type { Edition } from '../../base/version.ts'
-import type { Intervention } from '../../world/runtime/action.ts'
-import type { Dice } from './prng-streams.ts'
+import type { EtcdVersion } from '../../base/version.ts'
+import type { Action } from '../../world/runtime/action.ts'
+import type { FuzzRandom } from './prng-streams.ts'
 
 /** Where and when a fault strikes. */
 export interface Target {
@@ -16,22 +16,22 @@ export interface Target {
   readonly lastsUs: Micros
   /** Until the end of the storm. */
   readonly leftUs: Micros
-  readonly edition: Edition
+  readonly edition: EtcdVersion
   /** Without a leader for so long a follower asks for votes, or after up to twice the time. */
   readonly electionUs: Micros
   /** What starts a machine's etcd again; undefined where its machine does that by itself. */
-  readonly starting: ((machine: string) => Intervention) | undefined
+  readonly starting: ((machine: string) => Action) | undefined
 }
 
 /** What follows a fault as a part of it. */
 export interface Aftermath {
   readonly afterUs: Micros
-  readonly does: Intervention
+  readonly does: Action
 }
 
 /** One fault of a storm. */
 export interface Strike {
-  readonly does: Intervention
+  readonly does: Action
   /** In the order of time. */
   readonly later?: readonly Aftermath[]
   /** How long it lasts, if not as long as was drawn. */
@@ -47,4 +47,4 @@ export interface Strike {
 }
 
 /** One kind of fault; undefined where too many machines would be hit, or where there is none of the kind. */
-export type Strikes = (dice: Dice, target: Target) => Strike | undefined
+export type Strikes = (random: FuzzRandom, target: Target) => Strike | undefined

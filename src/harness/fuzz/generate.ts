@@ -1,11 +1,11 @@
 import { formatDuration } from '../../base/text/duration.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
-import type { Edition } from '../../base/version.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import type { PlannedStep } from '../../world/runtime/config.ts'
-import type { Claim, Expectation, Scenario, StormWish } from '../scenario/scenario.ts'
+import type { Claim, Expectation, Scenario, FuzzOptions } from '../scenario/scenario.ts'
 import { planVisit } from './membership-workload.ts'
 import { stormWord } from './names.ts'
-import { Dice } from './prng-streams.ts'
+import { FuzzRandom } from './prng-streams.ts'
 import { healingTime, planStorm, type StormPlan } from './schedule.ts'
 import { type Ground, groundOf04, groundOf34 } from './topology.ts'
 import { lastWrite, planWork, requestOf } from './workload.ts'
@@ -25,33 +25,33 @@ const CANARY = 1000
  * @param seed Decides everything: machines, settings, the mix of faults, what clients ask, and chance itself.
  * @throws {SimError} PRNG_MISSING_SEED.
  */
-export function stormOf(wish: StormWish, seed: string): Scenario {
-  const dice = new Dice(`storm ${seed}`)
+export function stormOf(wish: FuzzOptions, seed: string): Scenario {
+  const random = new FuzzRandom(`storm ${seed}`)
   const { edition, isBeyond } = wish
   const isCanary = /^\d+$/.test(seed) && Number(seed) % CANARY === 0
-  const count = isCanary ? 3 : dice.pick('machines', [1, 3, 3, 3, 3, 3, 5])
+  const count = isCanary ? 3 : random.pick('machines', [1, 3, 3, 3, 3, 3, 5])
   const names = Array.from({ length: count }, (_, place) => `m${place + 1}`)
-  const ground = edition === '3.4' ? groundOf34(dice, names, seed) : groundOf04(names, seed)
+  const ground = edition === '3.4' ? groundOf34(random, names, seed) : groundOf04(names, seed)
   const port = edition === '3.4' ? 2379 : 4001
   const endpointOf = (name: string) => `http://10.10.10.${names.indexOf(name) + 1}:${port}`
   const { starting, isQuick } = ground
   // While a cluster of etcd 0.4 is founded, its own flaws can keep it from ever being one.
-  const isEarly = edition === '0.4' && !isCanary && dice.happens('early', 30)
+  const isEarly = edition === '0.4' && !isCanary && random.happens('early', 30)
   const from = isEarly ? seconds(1) : ground.founded
   const span = isQuick
-    ? dice.span('storm', seconds(2), seconds(10))
-    : dice.span('storm', seconds(5), seconds(25))
+    ? random.span('storm', seconds(2), seconds(10))
+    : random.span('storm', seconds(5), seconds(25))
   const until = from + span
-  const kinds = drawKinds(dice, ground, isEarly)
+  const kinds = drawKinds(random, ground, isEarly)
   const place = { edition, machines: names, from, until, isBeyond, isQuick, kinds }
-  const storm = planStorm(dice, starting === undefined ? place : { ...place, starting })
+  const storm = planStorm(random, starting === undefined ? place : { ...place, starting })
   const healedAt = storm.calmAt + healingTime({ edition })
   const endpoints = names.map(endpointOf)
   const { guest } = ground
   const visit =
-    guest === undefined ? [] : planVisit(dice, { guest, from: from - seconds(1), until, endpoints })
+    guest === undefined ? [] : planVisit(random, { guest, from: from - seconds(1), until, endpoints })
   const workTime = { from: ground.founded - seconds(2), until: until + seconds(isQuick ? 1 : 3) }
-  const work = planWork(dice, { ...workTime, endpoints, edition })
+  const work = planWork(random, { ...workTime, endpoints, edition })
   const left = names.filter((name) => !storm.lost.includes(name))
   const last = left.map((name): PlannedStep => {
     return { at: healedAt, does: requestOf(`last-${name}`, endpointOf(name), lastWrite(name)) }
@@ -75,13 +75,13 @@ export function stormOf(wish: StormWish, seed: string): Scenario {
 }
 
 /** Kinds of faults that a storm has besides those of its mix: what is rare by chance alone. */
-function drawKinds(dice: Dice, { guest, base }: Ground, isEarly: boolean): readonly string[] {
+function drawKinds(random: FuzzRandom, { guest, base }: Ground, isEarly: boolean): readonly string[] {
   // Faults of links say nothing to a member that is alone.
   if (base.machines.length === 1) return ['power-loss', 'slow-disk']
   if (isEarly) return ['isolated']
   // Guests and losses together show who counts for the quorum.
-  if (guest !== undefined && dice.happens('guest and loss', 60)) return ['disk-loss']
-  return dice.happens('many elections', 25) ? ['second-vote'] : []
+  if (guest !== undefined && random.happens('guest and loss', 60)) return ['disk-loss']
+  return random.happens('many elections', 25) ? ['second-vote'] : []
 }
 
 /** A scenario as another seed has it: only storms are not the same. */
@@ -94,7 +94,7 @@ export function withSeed(story: Scenario, seed: string | undefined): Scenario {
 interface Outcome extends Pick<StormPlan, 'lost'> {
   readonly healedAt: Micros
   readonly endsAt: Micros
-  readonly edition: Edition
+  readonly edition: EtcdVersion
 }
 
 /** What must hold when all faults are over. */
@@ -120,8 +120,8 @@ function expectationsOf(
   // Who has lost its disk, and meets nobody who says so at its start, is told of entries that it should have.
   const others = { machine: { matches: `^(?!(${lost.join('|')})$)` } }
   const pattern = lost.length === 0 ? panic : { ...panic, ...others }
-  const isCalm = claimed(end, [{ kind: 'event', pattern, count: 0 }], 'panics: none')
-  return [isLed, ...answered, ...held, ...(edition === '3.4' ? [isOne, isCalm] : [])]
+  const fuzzExemption = claimed(end, [{ kind: 'event', pattern, count: 0 }], 'panics: none')
+  return [isLed, ...answered, ...held, ...(edition === '3.4' ? [isOne, fuzzExemption] : [])]
 }
 
 const claimed = (at: Micros, claims: readonly Claim[], text: string): Expectation => ({

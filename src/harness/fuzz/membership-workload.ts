@@ -1,7 +1,7 @@
 import { type Micros, ms, seconds } from '../../base/time.ts'
-import type { Intervention } from '../../world/runtime/action.ts'
+import type { Action } from '../../world/runtime/action.ts'
 import type { PlannedStep } from '../../world/runtime/config.ts'
-import type { Dice } from './prng-streams.ts'
+import type { FuzzRandom } from './prng-streams.ts'
 import { call } from './v3-workload.ts'
 import { requestOf } from './workload.ts'
 
@@ -10,7 +10,7 @@ export interface Guest {
   readonly name: string
   readonly ip: string
   /** Starts its etcd, which joins those that are there. */
-  readonly starting: Intervention
+  readonly starting: Action
 }
 
 /** When a guest comes, and whom it asks. */
@@ -22,38 +22,38 @@ export interface Visit {
   readonly endpoints: readonly string[]
 }
 
-const PATIENCE = seconds(5)
+const TIMEOUT = seconds(5)
 
 /**
  * A cluster that grows and shrinks during a storm: a learner is added, and never comes; or it comes, is made a voter
  * when it has caught up, and most often leaves again. Each change is asked for twice, for faults strike whoever is
  * asked. None of it may cost the founders a member that they can do without.
  */
-export function planVisit(dice: Dice, visit: Visit): readonly PlannedStep[] {
+export function planVisit(random: FuzzRandom, visit: Visit): readonly PlannedStep[] {
   const { guest, from, until } = visit
   const { name: member, ip, starting } = guest
   const pause = (purpose: string): Micros => {
-    return dice.span(purpose, ms(100), Math.max(ms(200), Math.floor((until - from) / 6)))
+    return random.span(purpose, ms(100), Math.max(ms(200), Math.floor((until - from) / 6)))
   }
   let at = from
   const addition = { peerUrls: [`http://${ip}:2380`], isLearner: true }
   const asked = call('etcdserverpb.Cluster/MemberAdd', addition)
   const steps: PlannedStep[] = []
-  const askTwice = (id: string, ask: (id: string, endpoint: string) => Intervention): void => {
+  const askTwice = (id: string, ask: (id: string, endpoint: string) => Action): void => {
     for (const number of [1, 2]) {
-      steps.push({ at, does: ask(`${id}-${number}`, dice.pick('asked member', visit.endpoints)) })
+      steps.push({ at, does: ask(`${id}-${number}`, random.pick('asked member', visit.endpoints)) })
       at += pause('between changes')
     }
   }
   askTwice('add', (id, endpoint) => requestOf(id, endpoint, asked))
-  if (dice.happens('guest stays away', 40)) return steps
+  if (random.happens('guest stays away', 40)) return steps
   steps.push({ at, does: starting })
-  const changes = dice.happens('guest leaves', 75) ? ['promote', 'remove'] : ['promote']
+  const changes = random.happens('guest leaves', 75) ? ['promote', 'remove'] : ['promote']
   for (const kind of changes as readonly ('promote' | 'remove')[]) {
     at += ms(500) + pause('before change')
     const change = { kind, member, hosts: [ip] }
     askTwice(kind, (id, endpoint) => {
-      return { kind: 'member', id, via: 'operator', endpoint, change, timeoutUs: PATIENCE }
+      return { kind: 'member', id, via: 'operator', endpoint, change, timeoutUs: TIMEOUT }
     })
   }
   return steps

@@ -1,16 +1,16 @@
 import type { Micros } from '../../base/time.ts'
-import { Chance } from '../../sim/kernel/prng.ts'
+import { Prng } from '../../sim/kernel/prng.ts'
 
 /**
  * Chance for what is planned before a run. Each purpose has a stream of its own: one more fault leaves all other
  * choices as they were.
  */
-export class Dice {
-  private readonly chance: Chance
+export class FuzzRandom {
+  private readonly chance: Prng
 
   /** @throws {SimError} PRNG_MISSING_SEED. */
   constructor(seed: string) {
-    this.chance = new Chance(seed)
+    this.chance = new Prng(seed)
   }
 
   /** A whole number from `low` to `high`, both included. */

@@ -1,14 +1,14 @@
 import { type Micros, ms, NEVER, seconds } from '../../base/time.ts'
-import type { Edition } from '../../base/version.ts'
-import type { Intervention } from '../../world/runtime/action.ts'
+import type { EtcdVersion } from '../../base/version.ts'
+import type { Action } from '../../world/runtime/action.ts'
 import type { PlannedStep } from '../../world/runtime/config.ts'
 import type { Strike, Target } from './fault-generator.ts'
 import { STRIKES } from './generators.ts'
-import type { Dice } from './prng-streams.ts'
+import type { FuzzRandom } from './prng-streams.ts'
 
 /** What a storm strikes. */
 export interface StormPlace {
-  readonly edition: Edition
+  readonly edition: EtcdVersion
   /** Names of the machines that can be struck. */
   readonly machines: readonly string[]
   /** From when to when faults happen; all are over at the end. */
@@ -19,7 +19,7 @@ export interface StormPlace {
   /** True: a leader is missed after a tenth of a second, and not after one. */
   readonly isQuick: boolean
   /** What starts a machine's etcd again; undefined where its machine does that by itself. */
-  readonly starting?: (machine: string) => Intervention
+  readonly starting?: (machine: string) => Action
   /** Kinds of faults that this storm has in any case. */
   readonly kinds?: readonly string[]
 }
@@ -53,16 +53,16 @@ interface Absence {
  *
  * Source: Groce et al., "Swarm Testing": a mix that leaves kinds out finds more than one that has them all.
  */
-export function planStorm(dice: Dice, place: StormPlace): StormPlan {
+export function planStorm(random: FuzzRandom, place: StormPlace): StormPlan {
   const { machines, from, until, isBeyond } = place
-  const kinds = dice.shuffle('kinds', [...STRIKES.keys()])
-  const mix = [...(place.kinds ?? []), ...kinds.slice(0, dice.between('mix', 2, 8))]
+  const kinds = random.shuffle('kinds', [...STRIKES.keys()])
+  const mix = [...(place.kinds ?? []), ...kinds.slice(0, random.between('mix', 2, 8))]
   // A single member is struck as a whole.
   const minority = Math.max(1, Math.floor((machines.length - 1) / 2))
   const budget = isBeyond ? machines.length : minority
   const pause = place.isQuick
-    ? dice.span('calm', ms(10), seconds(1))
-    : dice.span('calm', ms(60), seconds(3))
+    ? random.span('calm', ms(10), seconds(1))
+    : random.span('calm', ms(60), seconds(3))
   const steps: PlannedStep[] = []
   const lost: string[] = []
   const absences: Absence[] = []
@@ -71,25 +71,25 @@ export function planStorm(dice: Dice, place: StormPlace): StormPlan {
     const now = absences.filter((one) => one.until > at)
     const room = budget - now.reduce((sum, { hits }) => sum + hits, 0)
     const { least, most } = place.isQuick ? QUICK_LASTS : LASTS
-    const lastsUs = Math.min(dice.span('lasts', least, most), until - at)
-    const { target, finding } = drawTarget(dice, place, number)
+    const lastsUs = Math.min(random.span('lasts', least, most), until - at)
+    const { target, finding } = drawTarget(random, place, number)
     const times = { lastsUs, leftUs: until - at }
-    const struck = STRIKES.get(dice.pick('kind', mix))?.(dice, { ...target, ...times, room })
+    const struck = STRIKES.get(random.pick('kind', mix))?.(random, { ...target, ...times, room })
     const isOff = now.some(({ ended }) => ended !== undefined && ended === struck?.ended)
     // What a majority has forgotten never comes back, however long one waits.
     const isFatal = struck?.isLost === true && lost.length >= minority
     if (struck !== undefined && !isOff && !isFatal) {
-      const isMeant = finding !== undefined && JSON.stringify(struck.does).includes(finding.name)
-      steps.push(...(isMeant ? [{ at, does: finding }] : []), { at, does: struck.does })
+      const violationExpected = finding !== undefined && JSON.stringify(struck.does).includes(finding.name)
+      steps.push(...(violationExpected ? [{ at, does: finding }] : []), { at, does: struck.does })
       for (const { afterUs, does } of struck.later ?? []) steps.push({ at: at + afterUs, does })
       const { starting } = place
-      const back = backOf(dice, struck, { at, lastsUs: struck.lastsUs ?? lastsUs, starting })
+      const back = backOf(random, struck, { at, lastsUs: struck.lastsUs ?? lastsUs, starting })
       steps.push(...back.steps)
       const { at: until, calmAt } = back
       absences.push({ until, calmAt, hits: struck.hits, ended: struck.ended })
       if (struck.isLost === true && struck.ended !== undefined) lost.push(struck.ended)
     }
-    at += dice.between('next', 1, 2 * Math.floor(pause / 1000)) * 1000
+    at += random.between('next', 1, 2 * Math.floor(pause / 1000)) * 1000
   }
   const ends = absences.map((one) => one.calmAt).filter((end) => end !== NEVER)
   return { steps, lost, calmAt: Math.max(until, ...ends) }
@@ -101,7 +101,7 @@ const STARTED = seconds(2)
 
 /** When a machine is back, when it has caught up, and what has to be done for it. */
 function backOf(
-  dice: Dice,
+  random: FuzzRandom,
   { ended, afterUs }: Strike,
   when: { at: Micros; lastsUs: Micros; starting: StormPlace['starting'] },
 ): { readonly at: Micros; readonly calmAt: Micros; readonly steps: readonly PlannedStep[] } {
@@ -110,7 +110,7 @@ function backOf(
     const isBack = ended === undefined
     return { at: isBack ? over : over + afterUs, calmAt: over + afterUs, steps: [] }
   }
-  const at = over + KILLED + dice.span('start again', ms(1), seconds(1))
+  const at = over + KILLED + random.span('start again', ms(1), seconds(1))
   // A process that was asked to end may still be about it.
   const end = { kind: 'kill', machine: ended, program: 'etcd', signal: 'SIGKILL' } as const
   const steps = [
@@ -123,18 +123,18 @@ function backOf(
 
 /** A machine, or a name for whoever leads or follows then. */
 function drawTarget(
-  dice: Dice,
+  random: FuzzRandom,
   { machines, edition, starting, isQuick }: StormPlace,
   number: number,
 ): {
   readonly target: Omit<Target, 'room' | 'lastsUs' | 'leftUs'>
-  readonly finding?: Extract<Intervention, { readonly kind: 'find' }>
+  readonly finding?: Extract<Action, { readonly kind: 'find' }>
 } {
-  const machine = dice.pick('target', machines)
+  const machine = random.pick('target', machines)
   const electionUs = isQuick ? ms(100) : seconds(1)
   const all = { machines, edition, electionUs, starting }
-  if (!dice.happens('by role', 50)) return { target: { machine, toEnd: machine, ...all } }
-  const role = dice.happens('leads', 80) ? 'leader' : 'follower'
+  if (!random.happens('by role', 50)) return { target: { machine, toEnd: machine, ...all } }
+  const role = random.happens('leads', 80) ? 'leader' : 'follower'
   const name = `${role}-${number}`
   const toEnd = starting === undefined ? name : machine
   const target = { machine: name, toEnd, ...all }

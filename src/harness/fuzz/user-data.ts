@@ -1,4 +1,4 @@
-import type { Dice } from './prng-streams.ts'
+import type { FuzzRandom } from './prng-streams.ts'
 
 /** What stands for the cluster of a storm at the discovery service. */
 export const TOKEN = '506f6c1bc729377252232a0121247119'
@@ -19,13 +19,13 @@ coreos:
 `
 
 /** Settings of etcd 3.4 that all members of a storm have. @param isQuick Elections take a tenth of the time. */
-export function drawFlags(dice: Dice, isQuick: boolean): readonly string[] {
+export function drawFlags(random: FuzzRandom, isQuick: boolean): readonly string[] {
   return [
     ...(isQuick ? ['--heartbeat-interval=20', '--election-timeout=100'] : []),
-    ...(dice.happens('pre-vote', 40) ? ['--pre-vote=true'] : []),
+    ...(random.happens('pre-vote', 40) ? ['--pre-vote=true'] : []),
     // Snapshots are taken after a hundred thousand entries otherwise, so never.
-    ...(dice.happens('snapshots', 60)
-      ? [`--snapshot-count=${dice.between('snapshot', 5, 60)}`]
+    ...(random.happens('snapshots', 60)
+      ? [`--snapshot-count=${random.between('snapshot', 5, 60)}`]
       : []),
   ]
 }

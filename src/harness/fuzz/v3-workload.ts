@@ -2,7 +2,7 @@ import { METHODS, type MethodName, type RequestOf } from '../../etcd/api/methods
 import type { Draft } from '../../etcd/api/schema.ts'
 import { textOf, written } from '../../etcd/api/typed-message.ts'
 import { COMPARE_TARGET } from '../../etcd/mvcc/request.ts'
-import type { Dice } from './prng-streams.ts'
+import type { FuzzRandom } from './prng-streams.ts'
 
 /** One request of a client. */
 export interface Asked {
@@ -13,7 +13,7 @@ export interface Asked {
 }
 
 /** What one client asks in its turn. Values are unique where an answer is to say whose they are. */
-export type Turn = (dice: Dice, client: { readonly name: string; readonly turn: number }) => Asked
+export type Turn = (random: FuzzRandom, client: { readonly name: string; readonly turn: number }) => Asked
 
 /** A call of version 3 as people make it with curl: the JSON gateway takes it. */
 export function call<M extends MethodName>(method: M, message: Draft<RequestOf<M>>): Asked {
@@ -26,8 +26,8 @@ const put = (key: string, value: string, lease = '0'): Asked =>
   call('etcdserverpb.KV/Put', { key, value, lease })
 
 /** Reads a key; one time in four what the member itself knows. */
-const read = (dice: Dice, key: string): Asked =>
-  call('etcdserverpb.KV/Range', { key, serializable: dice.happens('reads what is old', 25) })
+const read = (random: FuzzRandom, key: string): Asked =>
+  call('etcdserverpb.KV/Range', { key, serializable: random.happens('reads what is old', 25) })
 
 /** The end of the range of all keys that begin with a text. */
 const endOf = (prefix: string): string =>
@@ -43,21 +43,21 @@ export const KEYS_WORKLOADS: ReadonlyMap<string, Turn> = new Map<string, Turn>([
   ['keys-watch', watch],
 ])
 
-function register(dice: Dice, { name, turn }: { name: string; turn: number }): Asked {
-  const key = `register/${dice.pick('key', ['a', 'b', 'c'])}`
-  if (dice.happens('key compacted', 8)) return compact(dice, turn)
-  return dice.happens('key written', 45) ? put(key, `${name}-${turn}`) : read(dice, key)
+function register(random: FuzzRandom, { name, turn }: { name: string; turn: number }): Asked {
+  const key = `register/${random.pick('key', ['a', 'b', 'c'])}`
+  if (random.happens('key compacted', 8)) return compact(random, turn)
+  return random.happens('key written', 45) ? put(key, `${name}-${turn}`) : read(random, key)
 }
 
-const compact = (dice: Dice, turn: number): Asked =>
-  call('etcdserverpb.KV/Compact', { revision: dice.between('compacted', 1, turn + 2) })
+const compact = (random: FuzzRandom, turn: number): Asked =>
+  call('etcdserverpb.KV/Compact', { revision: random.between('compacted', 1, turn + 2) })
 
 /** Puts a value if the key has the one that is guessed, and reads it otherwise. */
-function swap(dice: Dice, { turn }: { turn: number }): Asked {
-  const [before, after] = [dice.between('key from', 0, 2), dice.between('key to', 0, 2)]
+function swap(random: FuzzRandom, { turn }: { turn: number }): Asked {
+  const [before, after] = [random.between('key from', 0, 2), random.between('key to', 0, 2)]
   const key = 'swap'
   if (turn === 0) return put(key, '0')
-  if (dice.happens('swapped key read', 25)) return read(dice, key)
+  if (random.happens('swapped key read', 25)) return read(random, key)
   return call('etcdserverpb.KV/Txn', {
     compare: [{ key, target: COMPARE_TARGET.VALUE, value: `${before}` }],
     success: [{ requestPut: { key, value: `${after}` } }],
@@ -66,10 +66,10 @@ function swap(dice: Dice, { turn }: { turn: number }): Asked {
 }
 
 /** Counts by the version of a key, which each write raises by one. */
-function count(dice: Dice, { name, turn }: { name: string; turn: number }): Asked {
+function count(random: FuzzRandom, { name, turn }: { name: string; turn: number }): Asked {
   const key = 'counter'
-  if (dice.happens('counted key read', 20)) return read(dice, key)
-  const version = Math.max(0, Math.floor(turn / 2) - dice.between('count behind', 0, 2))
+  if (random.happens('counted key read', 20)) return read(random, key)
+  const version = Math.max(0, Math.floor(turn / 2) - random.between('count behind', 0, 2))
   return call('etcdserverpb.KV/Txn', {
     compare: [{ key, target: COMPARE_TARGET.VERSION, version }],
     success: [{ requestPut: { key, value: `${name}-${turn}` } }],
@@ -81,13 +81,13 @@ function count(dice: Dice, { name, turn }: { name: string; turn: number }): Aske
 const TURNS_OF_LEASE = 12
 
 /** A lease, a lock that hangs on it with a second key, renewals, and sometimes its end. */
-function lock(dice: Dice, { name, turn }: { name: string; turn: number }): Asked {
+function lock(random: FuzzRandom, { name, turn }: { name: string; turn: number }): Asked {
   const lease = `${Number(name.slice(1)) * 1000 + Math.floor(turn / TURNS_OF_LEASE) + 1}`
   const key = 'lock'
-  switch (dice.between('lease asks', 1, 12)) {
+  switch (random.between('lease asks', 1, 12)) {
     case 1:
     case 2:
-      return call('etcdserverpb.Lease/LeaseGrant', { id: lease, ttl: dice.between('ttl', 2, 8) })
+      return call('etcdserverpb.Lease/LeaseGrant', { id: lease, ttl: random.between('ttl', 2, 8) })
     case 3:
     case 4:
       return call('etcdserverpb.KV/Txn', {
@@ -98,19 +98,19 @@ function lock(dice: Dice, { name, turn }: { name: string; turn: number }): Asked
     case 5:
       return call('etcdserverpb.Lease/LeaseRevoke', { id: lease })
     case 6:
-      return read(dice, key)
+      return read(random, key)
     case 7:
     case 8:
       return call('etcdserverpb.Lease/LeaseKeepAlive', { id: lease })
     default:
       // Keys that several clients write go from one lease to another.
-      return put(`session/${dice.pick('session', ['a', 'b'])}`, `${name}-${turn}`, lease)
+      return put(`session/${random.pick('session', ['a', 'b'])}`, `${name}-${turn}`, lease)
   }
 }
 
-function queue(dice: Dice, { name, turn }: { name: string; turn: number }): Asked {
+function queue(random: FuzzRandom, { name, turn }: { name: string; turn: number }): Asked {
   const key = 'queue/'
-  switch (dice.between('queued keys', 1, 8)) {
+  switch (random.between('queued keys', 1, 8)) {
     case 1:
       return call('etcdserverpb.KV/DeleteRange', { key, rangeEnd: endOf(key) })
     case 2:
@@ -122,11 +122,11 @@ function queue(dice: Dice, { name, turn }: { name: string; turn: number }): Aske
 }
 
 /** Watches, often from a revision that is past, and makes something to hear of. */
-function watch(dice: Dice, { name, turn }: { name: string; turn: number }): Asked {
+function watch(random: FuzzRandom, { name, turn }: { name: string; turn: number }): Asked {
   const key = 'watched/'
-  if (dice.happens('watched key written', 60)) return put(`${key}${name}`, `${turn}`)
-  if (dice.happens('watched key compacted', 10)) return compact(dice, turn)
-  const startRevision = dice.happens('key watched from', 60) ? dice.between('from', 1, turn + 2) : 0
-  const createRequest = { key, rangeEnd: endOf(key), startRevision, prevKv: dice.happens('kv', 30) }
+  if (random.happens('watched key written', 60)) return put(`${key}${name}`, `${turn}`)
+  if (random.happens('watched key compacted', 10)) return compact(random, turn)
+  const startRevision = random.happens('key watched from', 60) ? random.between('from', 1, turn + 2) : 0
+  const createRequest = { key, rangeEnd: endOf(key), startRevision, prevKv: random.happens('kv', 30) }
   return call('etcdserverpb.Watch/Watch', { createRequest })
 }

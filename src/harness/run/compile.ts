@@ -1,7 +1,7 @@
 import { throwIssue } from '../../base/errors.ts'
 import { BUG_NAMES, BUGS, findBugs } from '../../world/bugs/registry.ts'
-import type { BugSwitch } from '../../world/runtime/bug-hooks.ts'
-import type { Blueprint } from '../../world/runtime/config.ts'
+import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
+import type { WorldConfig } from '../../world/runtime/config.ts'
 import type { AnyProgram } from '../../world/runtime/processes.ts'
 import type { WorldParts } from '../../world/runtime/world.ts'
 import type { Scenario } from '../scenario/scenario.ts'
@@ -11,13 +11,13 @@ export interface CompileOptions {
   /** Replaces the scenario's own seed. */
   readonly seed?: string
   /** Bug switches that are on besides the scenario's own: by name, or switches of one's own. */
-  readonly bugs?: readonly (string | BugSwitch)[]
+  readonly bugs?: readonly (string | InjectedBug)[]
   /** Programs of one's own, which `start` interventions can name. */
   readonly programs?: readonly AnyProgram[]
 }
 
 /** The world of a scenario before its first event. */
-export function compile(scenario: Scenario, options: CompileOptions = {}): Blueprint {
+export function compile(scenario: Scenario, options: CompileOptions = {}): WorldConfig {
   const { edition, startUs, network, discovery, machines } = scenario
   return {
     edition,

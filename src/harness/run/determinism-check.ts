@@ -26,13 +26,13 @@ export type Repetition =
  * if (repeatRun(first, {}).kind !== 'same') throw new Error('Something is no function of the seed.')
  * ```
  */
-export function repeatRun(
+export function checkDeterminism(
   first: Run,
   options: RunOptions,
   runOnce: (scenario: Scenario, options: RunOptions) => Run = runScenario,
 ): Repetition {
   const second = runOnce(first.scenario, options)
-  const divergence = firstDivergence(first.chronicle, second.chronicle)
+  const divergence = firstDivergence(first.trace, second.trace)
   if (divergence !== undefined) return { kind: 'diverged', divergence }
   if (first.fingerprint === second.fingerprint) return { kind: 'same' }
   return { kind: 'unseen', first: first.fingerprint, second: second.fingerprint }

@@ -2,7 +2,7 @@ import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import type { ViolationData } from '../../analysis/invariants/invariant.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Repetition } from '../../sim/kernel/sink.ts'
-import type { Stamped, WorldSink } from '../../world/runtime/trace-record.ts'
+import type { StampedEvent, WorldSink } from '../../world/runtime/trace-record.ts'
 import type { Recorded } from '../../world/trace/event.ts'
 import type { Claim, Expectation } from '../scenario/scenario.ts'
 import { foundAfter, foundTrue, missingSource, sayTime } from './assertions/actual.ts'
@@ -67,7 +67,7 @@ export class Watch implements WorldSink {
   }
 
   /** Counts a chronicled event. */
-  emit(event: Stamped): void {
+  emit(event: StampedEvent): void {
     // The world's sink is typed by the events' common shape; what a world emits is a TraceEvent.
     const recorded = event as Recorded
     if (recorded.event.kind === 'journal.line') this.sources.add(recorded.event.source)
@@ -79,7 +79,7 @@ export class Watch implements WorldSink {
   }
 
   /** Counts repeated events. Only history may decide by them: the state that they tell of has not changed. */
-  repeat(events: Repetition<Stamped>): void {
+  repeat(events: Repetition<StampedEvent>): void {
     if (![...events.kinds].some((kind) => this.isAbout(kind))) return
     for (let place = 0; place < events.length; place += 1) this.emit(events.at(place))
   }
@@ -93,7 +93,7 @@ export class Watch implements WorldSink {
   }
 
   /** Drops the event: no claim is about routine. */
-  routine(_event: Stamped): void {}
+  routine(_event: StampedEvent): void {}
 
   /** Drops the packet: no claim is about packets. */
   packet(): void {}

@@ -1,5 +1,5 @@
 import type { SimTime } from '../../base/time.ts'
-import type { Stamped, WorldSink } from '../../world/runtime/trace-record.ts'
+import type { StampedEvent, WorldSink } from '../../world/runtime/trace-record.ts'
 import type { Recorded, TraceEvent } from '../../world/trace/event.ts'
 
 /** Where an etcd says that it serves. */
@@ -31,7 +31,7 @@ export class NameBook implements WorldSink {
   }
 
   /** Takes a chronicled event into account. */
-  emit({ event: told, machine, t }: Stamped): void {
+  emit({ event: told, machine, t }: StampedEvent): void {
     const event = told as Recorded['event']
     switch (event.kind) {
       case 'discovery.registered':
@@ -54,7 +54,7 @@ export class NameBook implements WorldSink {
   repeat(): void {}
 
   /** Drops the event: nobody shows a name for the first time in what happens for ever. */
-  routine(_event: Stamped): void {}
+  routine(_event: StampedEvent): void {}
 
   /** Drops the packet: names are in events. */
   packet(): void {}

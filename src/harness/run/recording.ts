@@ -20,7 +20,7 @@ export class Recording {
   }
 
   /** True when the run is more than its scenario, seed and options. */
-  get isDisturbed(): boolean {
+  get hasExternalActions(): boolean {
     return this.steps.length > 0 || this.obstacle !== undefined
   }
 

@@ -1,6 +1,6 @@
 import type { SimTime } from '../../base/time.ts'
 import { type ForkableSink, Stepper } from '../../world/runtime/time-travel.ts'
-import type { MachineView, PlacedMember } from '../../world/runtime/view.ts'
+import type { MachineView, RunningMember } from '../../world/runtime/view.ts'
 import { World } from '../../world/runtime/world.ts'
 import { withSeed } from '../fuzz/generate.ts'
 import type { Scenario } from '../scenario/scenario.ts'
@@ -45,7 +45,7 @@ export class Replay {
   }
 
   /** Every etcd that runs then, by machine. */
-  members(): readonly PlacedMember[] {
+  members(): readonly RunningMember[] {
     return this.stepper.world.members()
   }
 }

@@ -1,7 +1,7 @@
 import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import type { TokenView } from '../../etcd/discovery/token-view.ts'
-import type { MachineView, PlacedMember } from '../../world/runtime/view.ts'
+import type { MachineView, RunningMember } from '../../world/runtime/view.ts'
 import type { Recorded } from '../../world/trace/event.ts'
 
 /** What claims are judged by: a look at a run at one moment. Reading changes nothing. */
@@ -9,7 +9,7 @@ export interface RunView {
   /** Every machine, in the scenario's order. */
   machines(): readonly MachineView[]
   /** Every etcd that runs, by machine. */
-  members(): readonly PlacedMember[]
+  members(): readonly RunningMember[]
   /** What stands under the scenario's own token; undefined without one, or with no storage. */
   registry(): TokenView | undefined
   /** Name of the machine whose etcd has or had this name; the name itself when it is nobody's. */

@@ -3,14 +3,14 @@ import type { Violation } from '../../analysis/invariants/invariant.ts'
 import { type Bindings, bindStory, kindsIn } from '../../analysis/render/narration.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import type { TokenView } from '../../etcd/discovery/token-view.ts'
-import type { RunEnd } from '../../sim/kernel/run-loop.ts'
+import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { NotFound } from '../../world/runtime/role-aliases.ts'
 import type { RunListener } from '../../world/trace/emitter.ts'
-import type { ChronicleView } from '../../world/trace/trace-store.ts'
+import type { Trace } from '../../world/trace/trace-store.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { bugNames } from './compile.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
-import { type Trouble, verifiedDiagnoses } from './fixes/verified-diagnoses.ts'
+import { type VerifiedDiagnosis, verifiedDiagnoses } from './fixes/verified-diagnoses.ts'
 import { Simulation } from './simulation.ts'
 import type { SimulationLimits, SimulationOptions } from './simulation-options.ts'
 
@@ -26,9 +26,9 @@ export interface Run {
   readonly seed: string
   /** Bug switches besides the scenario's own. */
   readonly bugs: readonly string[]
-  readonly end: RunEnd
+  readonly end: StopReason
   readonly fingerprint: string
-  readonly chronicle: ChronicleView
+  readonly trace: Trace
   /** Every check there is and how it fared, in the order of the list. */
   readonly checks: readonly RunCheck[]
   readonly violations: readonly Violation[]
@@ -42,7 +42,7 @@ export interface Run {
    * The diagnoses with what comes of their cures: each is tried on a copy of the run as it ended. Empty when all is
    * well. It takes some milliseconds, at worst a second.
    */
-  readonly tryCures: () => readonly Trouble[]
+  readonly verifyFixes: () => readonly VerifiedDiagnosis[]
   /** Null for a story with steps when the first events are not kept. */
   readonly story: Bindings | null
   /** What stands under the scenario's token at the end; null without one. */
@@ -59,11 +59,11 @@ export interface RunCheck {
   readonly name: string
   readonly holds: boolean
   /** True when the scenario says that it breaks. */
-  readonly isMeant: boolean
+  readonly violationExpected: boolean
 }
 
 /** What a verdict is found by. */
-type Judged = Omit<Run, 'verdict' | 'diagnoses' | 'tryCures'>
+type Judged = Omit<Run, 'verdict' | 'diagnoses' | 'verifyFixes'>
 
 /** Whether a run went as its scenario says; each reason is a whole sentence. */
 export type Verdict =
@@ -90,24 +90,24 @@ export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
   const simulation = Simulation.start(scenario, options)
   if (options.listener !== undefined) simulation.on('*', options.listener)
   const end = simulation.runUntil(simulation.scenario.endsAt, options)
-  return judgeRun(simulation, end)
+  return evaluateRun(simulation, end)
 }
 
 /** Judges a simulation that has run as far as it should; it can run on afterwards. */
-export function judgeRun(simulation: Simulation, end: RunEnd): Run {
+export function evaluateRun(simulation: Simulation, end: StopReason): Run {
   const { scenario, seed, options } = simulation
   const bugs = bugNames(options)
   // It can run on afterwards; causes are looked for, and cures tried, in what it was.
   const ended = simulation.fork()
   let diagnoses: readonly Diagnosis[] | null | undefined
-  let troubles: readonly Trouble[] | undefined
+  let troubles: readonly VerifiedDiagnosis[] | undefined
   const parts = {
     scenario,
     seed,
     bugs,
     end,
     fingerprint: simulation.fingerprint,
-    chronicle: simulation.chronicle,
+    trace: simulation.trace,
     checks: checksOf(simulation),
     violations: simulation.violations(),
     expectations: simulation.expectations(),
@@ -121,7 +121,7 @@ export function judgeRun(simulation: Simulation, end: RunEnd): Run {
       if (diagnoses === undefined) diagnoses = ended.diagnoses()
       return diagnoses
     },
-    tryCures() {
+    verifyFixes() {
       troubles ??= ended.isWhole ? verifiedDiagnoses(ended) : []
       return troubles
     },
@@ -129,9 +129,9 @@ export function judgeRun(simulation: Simulation, end: RunEnd): Run {
   }
 }
 
-function storyOf({ scenario: { story }, chronicle, isWhole }: Simulation): Bindings | null {
+function storyOf({ scenario: { story }, trace, isWhole }: Simulation): Bindings | null {
   if (!isWhole) return story.steps.length === 0 ? { bound: [], unbound: [] } : null
-  return bindStory(story, chronicle.of(kindsIn(story)))
+  return bindStory(story, trace.of(kindsIn(story)))
 }
 
 function checksOf(simulation: Simulation): readonly RunCheck[] {
@@ -143,7 +143,7 @@ function checksOf(simulation: Simulation): readonly RunCheck[] {
   return simulation.checks.results.map(({ name, violations }) => ({
     name,
     holds: violations.length === 0,
-    isMeant: meant.has(name),
+    violationExpected: meant.has(name),
   }))
 }
 
@@ -179,7 +179,7 @@ function expectationReasons({ expectations }: Judged): readonly string[] {
 
 function checkReasons({ checks, violations }: Judged): readonly string[] {
   return checks
-    .filter(({ holds, isMeant }) => !holds && !isMeant)
+    .filter(({ holds, violationExpected }) => !holds && !violationExpected)
     .map(({ name }) => {
       const first = violations.find(({ invariant }) => invariant === name)
       const causes = (first?.causes ?? []).join(', ')
@@ -188,15 +188,15 @@ function checkReasons({ checks, violations }: Judged): readonly string[] {
 }
 
 /** The call that repeats a run of which no command knows everything; undefined for others. */
-function callOf({ options, seed, isDisturbed }: Simulation): string | undefined {
+function callOf({ options, seed, hasExternalActions }: Simulation): string | undefined {
   const { bugs = [], programs = [], invariants = [] } = options
   const isOwn =
     programs.length + invariants.length > 0 || bugs.some((bug) => typeof bug !== 'string')
-  if (!isDisturbed && !isOwn) return undefined
+  if (!hasExternalActions && !isOwn) return undefined
   // Values have no text: they are called by the names of their options.
   const given = Object.entries({ bugs, programs, invariants }).filter(([, list]) => list.length > 0)
   const names = isOwn ? given.map(([name]) => name) : []
-  if (!isDisturbed)
+  if (!hasExternalActions)
     return `runScenario(scenario, { seed: ${JSON.stringify(seed)}, ${names.join(', ')} })`
   const more = isOwn ? `, { ${names.join(', ')} }` : ''
   return `runScenario(simulation.recorded()${more})`

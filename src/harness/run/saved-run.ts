@@ -2,23 +2,23 @@ import { diagnose } from '../../analysis/diagnosis/diagnosis.ts'
 import { Checker } from '../../analysis/invariants/checker.ts'
 import { INVARIANT_NAMES, startChecks } from '../../analysis/invariants/registry.ts'
 import { bindStory, type StoryStep } from '../../analysis/render/narration.ts'
-import type { Blueprint } from '../../world/runtime/config.ts'
+import type { WorldConfig } from '../../world/runtime/config.ts'
 import type { TraceFile } from '../../world/trace/ndjson.ts'
 import { readTrace } from '../../world/trace/ndjson-reader.ts'
-import { Chronicle } from '../../world/trace/trace-store.ts'
+import { TraceStore } from '../../world/trace/trace-store.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { createDiagnosisContext } from './diagnosis-context.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
 import { commandOf, type Run, type Verdict } from './run.ts'
 
-/** What a trace says about its scenario; `traceRun` writes it. */
+/** What a trace says about its scenario; `serializeTrace` writes it. */
 interface SavedScenario {
   readonly name: string
   /** Absent in traces of versions before 0.2. */
   readonly file?: string | null
   readonly title: string
   readonly source: string | null
-  readonly blueprint: Blueprint
+  readonly worldConfig: WorldConfig
   /** Absent like `file`. */
   readonly why?: string
   readonly remember?: string
@@ -34,13 +34,13 @@ interface SavedScenario {
  * @throws {SimError} `TRACE_...`, as for `readTrace`.
  */
 export function savedRun(text: string, file: string): Run {
-  const trace = readTrace(text, file)
-  const { header, footer } = trace
-  const scenario = scenarioOf(trace)
-  const chronicle = new Chronicle()
+  const saved = readTrace(text, file)
+  const { header, footer } = saved
+  const scenario = scenarioOf(saved)
+  const trace = new TraceStore()
   const checker = new Checker(startChecks())
-  for (const recorded of trace.events) {
-    chronicle.emit(recorded)
+  for (const recorded of saved.events) {
+    trace.emit(recorded)
     checker.emit(recorded)
   }
   const checks = footer.verdicts.filter(({ name }) => INVARIANT_NAMES.includes(name))
@@ -49,24 +49,24 @@ export function savedRun(text: string, file: string): Run {
   // Checks also hear what no trace has: only what was broken then is.
   const violations = checker.violations.filter(({ invariant }) => broken.has(invariant))
   const context = createDiagnosisContext({ scenario, now: at, violations: () => violations })
-  const diagnoses = diagnose([...chronicle.unrepeated()], context)
+  const diagnoses = diagnose([...trace.unrepeated()], context)
   return {
     scenario,
     seed: header.seed,
     bugs: [],
-    // As `traceRun` has written it.
+    // As `serializeTrace` has written it.
     end: { kind: kind as Run['end']['kind'], at, events: footer.events },
     fingerprint: footer.fingerprint,
-    chronicle,
-    checks: checks.map((check) => ({ ...check, isMeant: isMeant(trace, check.name) })),
+    trace,
+    checks: checks.map((check) => ({ ...check, violationExpected: violationExpected(saved, check.name) })),
     violations,
     expectations: footer.verdicts.flatMap(resultOf),
     diagnoses,
     // Nothing runs on which a cure could be tried.
-    tryCures: () => diagnoses.map((diagnosis) => ({ ...diagnosis, tried: null })),
-    story: bindStory(scenario.story, chronicle),
+    verifyFixes: () => diagnoses.map((diagnosis) => ({ ...diagnosis, tried: null })),
+    story: bindStory(scenario.story, trace),
     registry: null,
-    verdict: verdictOf(trace),
+    verdict: verdictOf(saved),
     command: commandOf(scenario, header.seed, []),
   }
 }
@@ -87,10 +87,10 @@ function resultOf({
 }
 
 function scenarioOf({ header, footer }: TraceFile): Scenario {
-  // Written by `traceRun` as plain data.
+  // Written by `serializeTrace` as plain data.
   const saved = header.scenario as unknown as SavedScenario
-  const { name, title, source, blueprint, why = '', remember = '', story } = saved
-  const { edition, startUs, network, discovery, machines, bugs } = blueprint
+  const { name, title, source, worldConfig, why = '', remember = '', story } = saved
+  const { edition, startUs, network, discovery, machines, bugs } = worldConfig
   return {
     ...{ name, title, source, edition, startUs, network, discovery, machines, bugs },
     file: saved.file ?? name,
@@ -98,7 +98,7 @@ function scenarioOf({ header, footer }: TraceFile): Scenario {
     anySeed: true,
     fails: null,
     token: discovery?.tokens[0] ?? null,
-    steps: blueprint.steps.map(({ at, does }) => ({ at, does: [does] })),
+    steps: worldConfig.steps.map(({ at, does }) => ({ at, does: [does] })),
     expect: [],
     story: { title, source: source ?? '', why, remember, steps: story },
     endsAt: footer.end.at,
@@ -106,14 +106,14 @@ function scenarioOf({ header, footer }: TraceFile): Scenario {
 }
 
 /** Whether an expectation says that the invariant breaks. */
-const isMeant = ({ footer }: TraceFile, invariant: string): boolean =>
+const violationExpected = ({ footer }: TraceFile, invariant: string): boolean =>
   footer.verdicts.some(({ name }) => name.includes(`violated: ${invariant}`))
 
-function verdictOf(trace: TraceFile): Verdict {
-  const reasons = trace.footer.verdicts.flatMap(({ name, holds }) => {
+function verdictOf(saved: TraceFile): Verdict {
+  const reasons = saved.footer.verdicts.flatMap(({ name, holds }) => {
     if (holds) return []
     if (!INVARIANT_NAMES.includes(name)) return [`Expected { ${name} }, which did not hold.`]
-    return isMeant(trace, name) ? [] : [`The invariant ${name} is broken.`]
+    return violationExpected(saved, name) ? [] : [`The invariant ${name} is broken.`]
   })
   return reasons.length === 0 ? { kind: 'passed' } : { kind: 'failed', reasons }
 }

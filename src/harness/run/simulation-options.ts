@@ -1,7 +1,7 @@
 import type { Invariant } from '../../analysis/invariants/invariant.ts'
 import { throwIssue } from '../../base/errors.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { Stamped } from '../../world/runtime/trace-record.ts'
+import type { StampedEvent } from '../../world/runtime/trace-record.ts'
 import type { PacketLevel } from '../../world/trace/packets.ts'
 import type { CompileOptions } from './compile.ts'
 
@@ -29,7 +29,7 @@ export interface SimulationOptions extends CompileOptions {
    */
   readonly keepSteps?: boolean
   /** Invariants of one's own, checked besides those of the package. */
-  readonly invariants?: readonly Invariant<unknown, Stamped>[]
+  readonly invariants?: readonly Invariant<unknown, StampedEvent>[]
 }
 
 /**

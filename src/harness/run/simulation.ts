@@ -5,20 +5,20 @@ import { startChecks } from '../../analysis/invariants/registry.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { TokenView } from '../../etcd/discovery/token-view.ts'
-import type { RunEnd } from '../../sim/kernel/run-loop.ts'
+import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { Endpoint } from '../../sim/network/http.ts'
 import type { DialOutlook } from '../../sim/network/reachability.ts'
-import type { Intervention } from '../../world/runtime/action.ts'
+import type { Action } from '../../world/runtime/action.ts'
 import type { PlannedStep } from '../../world/runtime/config.ts'
 import { serviceOf, tokenPlaceOf } from '../../world/runtime/discovery-storage.ts'
 import type { NotFound } from '../../world/runtime/role-aliases.ts'
-import type { MachineView, OpenPort, PlacedMember } from '../../world/runtime/view.ts'
+import type { MachineView, OpenPort, RunningMember } from '../../world/runtime/view.ts'
 import { World } from '../../world/runtime/world.ts'
 import { type EventKind, RunEvents, type RunListener } from '../../world/trace/emitter.ts'
 import type { Recorded } from '../../world/trace/event.ts'
 import { FanOut } from '../../world/trace/fan-out.ts'
 import { Packets } from '../../world/trace/packets.ts'
-import { Chronicle, type ChronicleView } from '../../world/trace/trace-store.ts'
+import { TraceStore, type Trace } from '../../world/trace/trace-store.ts'
 import { withSeed } from '../fuzz/generate.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { compile, partsOf } from './compile.ts'
@@ -31,12 +31,12 @@ import type { RunView } from './run-view.ts'
 import { checkKeep, type SimulationLimits, type SimulationOptions } from './simulation-options.ts'
 import { Course } from './time-control.ts'
 
-const MOST_EVENTS = 1_000_000_000
+const MAX_EVENTS = 1_000_000_000
 
 interface Parts {
   readonly scenario: Scenario
   readonly options: SimulationOptions
-  readonly chronicle: Chronicle
+  readonly trace: TraceStore
   readonly packets: Packets
   readonly checker: Checker
   readonly watch: Watch
@@ -75,11 +75,11 @@ export class Simulation implements RunView {
   private readonly course: Course
 
   private constructor(parts: Parts, from?: Simulation) {
-    const { scenario, options, chronicle, packets, checker, watch, names, recording } = parts
+    const { scenario, options, trace, packets, checker, watch, names, recording } = parts
     this.parts = parts
     this.scenario = scenario
     this.options = options
-    const sink = new FanOut([chronicle, checker, names, watch, this.listeners], packets)
+    const sink = new FanOut([trace, checker, names, watch, this.listeners], packets)
     const world =
       from?.world.fork(sink, options.seed) ??
       World.create(compile(scenario, options), sink, partsOf(options))
@@ -102,7 +102,7 @@ export class Simulation implements RunView {
     return new Simulation({
       scenario: story,
       options,
-      chronicle: new Chronicle(options.keep),
+      trace: new TraceStore(options.keep),
       packets: new Packets(options.packets),
       checker: new Checker(startChecks(options.invariants)),
       watch: new Watch(story.expect),
@@ -123,7 +123,7 @@ export class Simulation implements RunView {
 
   /** What its chance is drawn from: the scenario's seed, or the one in the options. */
   get seed(): string {
-    return this.world.blueprint.seed
+    return this.world.worldConfig.seed
   }
 
   /** Hash of the whole history so far: equal histories, equal texts. */
@@ -142,15 +142,15 @@ export class Simulation implements RunView {
   }
 
   /** Everything worth telling that has happened, or the last of it (`keep`), in order. */
-  get chronicle(): ChronicleView {
-    return this.parts.chronicle
+  get trace(): Trace {
+    return this.parts.trace
   }
 
   /** Events of these kinds so far, in order; those that are not kept any more are left out. */
   *happened(kinds: ReadonlySet<string>): Generator<Recorded> {
-    const { chronicle } = this
-    if (this.isWhole) yield* chronicle.of(kinds)
-    else for (const one of chronicle.from(chronicle.first)) if (kinds.has(one.event.kind)) yield one
+    const { trace } = this
+    if (this.isWhole) yield* trace.of(kinds)
+    else for (const one of trace.from(trace.first)) if (kinds.has(one.event.kind)) yield one
   }
 
   /** Steps that looked for a leader or a follower when there was none, and what depended on them was not done. */
@@ -160,7 +160,7 @@ export class Simulation implements RunView {
 
   /** Whether the chronicle holds all events since the beginning. */
   get isWhole(): boolean {
-    return this.chronicle.first === 1
+    return this.trace.first === 1
   }
 
   /** The last packets, 2^20 at least, or all: when, from where, where to, and what became of each. */
@@ -200,7 +200,7 @@ export class Simulation implements RunView {
   }
 
   /** Every etcd that runs, by machine: role, term, log, members and keys as it knows them. */
-  members(): readonly PlacedMember[] {
+  members(): readonly RunningMember[] {
     return this.world.members()
   }
 
@@ -234,8 +234,8 @@ export class Simulation implements RunView {
   }
 
   /** What a dial from a host would meet right now, seen from above: nothing is sent. */
-  dialOutlook(from: string, target: Endpoint): DialOutlook {
-    return this.world.dialOutlook(from, target)
+  reachability(from: string, target: Endpoint): DialOutlook {
+    return this.world.reachability(from, target)
   }
 
   /** What broke an invariant so far, first things first, each with its chain of causes. */
@@ -249,7 +249,7 @@ export class Simulation implements RunView {
    */
   diagnoses(): readonly Diagnosis[] | null {
     return this.isWhole
-      ? diagnose([...this.chronicle.unrepeated()], createDiagnosisContext(this))
+      ? diagnose([...this.trace.unrepeated()], createDiagnosisContext(this))
       : null
   }
 
@@ -267,8 +267,8 @@ export class Simulation implements RunView {
    * @throws {SimError} WORLD_UNKNOWN_HOST, WORLD_UNKNOWN_BUG, WORLD_BAD_NUMBER and others about what
    * is wrong with the intervention; nothing is done then.
    */
-  apply(intervention: Intervention): void {
-    this.course.apply(intervention)
+  apply(action: Action): void {
+    this.course.apply(action)
   }
 
   /**
@@ -277,36 +277,36 @@ export class Simulation implements RunView {
    *
    * @throws {SimError} SIMULATION_BAD_TIME, and the codes of `apply`; nothing is planned then.
    */
-  plan(at: SimTime, intervention: Intervention): void {
-    this.course.plan(at, intervention)
+  plan(at: SimTime, action: Action): void {
+    this.course.plan(at, action)
   }
 
   /** What was applied and planned so far, besides the scenario's own steps, in this order. */
-  get interventions(): readonly PlannedStep[] {
+  get actions(): readonly PlannedStep[] {
     return this.parts.recording.steps
   }
 
   /** Whether anything was done to the run that its scenario, seed and options do not say. */
-  get isDisturbed(): boolean {
-    return this.parts.recording.isDisturbed
+  get hasExternalActions(): boolean {
+    return this.parts.recording.hasExternalActions
   }
 
   /**
-   * This run as a story, which ends now: run again, also from a file that `writeScenario` made, it has the same
+   * This run as a story, which ends now: run again, also from a file that `serializeScenario` made, it has the same
    * events and, when all events of this microsecond are handled (`runUntil(now)`), the same fingerprint.
    *
    * Expectations and narration are left out: they told of a world that nobody disturbed. Bugs, programs and
    * invariants of one's own are handed to the new run as to this one.
    *
-   * @throws {SimError} RUN_NOT_SERIALIZABLE after `pinChance`, after `fork` with another seed, and without `keepSteps`.
+   * @throws {SimError} RUN_NOT_SERIALIZABLE after `stubRandom`, after `fork` with another seed, and without `keepSteps`.
    */
   recorded(): Scenario {
     return this.parts.recording.scenarioOf(this)
   }
 
   /** Hands out values in place of draws of a stream. */
-  pinChance(stream: string, values: readonly number[]): void {
-    this.world.pinChance(stream, values)
+  stubRandom(stream: string, values: readonly number[]): void {
+    this.world.stubRandom(stream, values)
     this.parts.recording.hinder(`its chance "${stream}" was pinned`)
   }
 
@@ -321,8 +321,8 @@ export class Simulation implements RunView {
   runUntil(
     until: SimTime | ((simulation: Simulation) => boolean),
     limits: SimulationLimits = {},
-  ): RunEnd {
-    const { maxEvents = MOST_EVENTS, by = this.scenario.endsAt } = limits
+  ): StopReason {
+    const { maxEvents = MAX_EVENTS, by = this.scenario.endsAt } = limits
     const wanted = typeof until === 'number' ? until : () => until(this)
     return this.course.runUntil(wanted, { maxEvents, by })
   }
@@ -334,9 +334,9 @@ export class Simulation implements RunView {
    * @throws {SimError} PRNG_MISSING_SEED.
    */
   fork({ seed = this.seed }: { readonly seed?: string } = {}): Simulation {
-    const { scenario, options, chronicle, packets, checker, watch, names, recording } = this.parts
+    const { scenario, options, trace, packets, checker, watch, names, recording } = this.parts
     const copies = {
-      chronicle: chronicle.fork(),
+      trace: trace.fork(),
       packets: packets.fork(),
       checker: checker.fork(),
       watch: watch.fork(),

@@ -1,7 +1,7 @@
 import { throwIssue } from '../../base/errors.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { RunEnd } from '../../sim/kernel/run-loop.ts'
-import type { Intervention } from '../../world/runtime/action.ts'
+import type { StopReason } from '../../sim/kernel/run-loop.ts'
+import type { Action } from '../../world/runtime/action.ts'
 import type { World } from '../../world/runtime/world.ts'
 import type { RunEvents } from '../../world/trace/emitter.ts'
 import type { Watch } from './expectation-monitor.ts'
@@ -49,7 +49,7 @@ export class Course {
   }
 
   /** Runs to a time, or until a predicate holds; see `Simulation.runUntil`. */
-  runUntil(until: SimTime | (() => boolean), limits: CourseLimits): RunEnd {
+  runUntil(until: SimTime | (() => boolean), limits: CourseLimits): StopReason {
     if (typeof until === 'number') checkTime(until, this.asked)
     if (this.isRunning) refuseNested()
     const { world } = this.parts
@@ -61,7 +61,7 @@ export class Course {
   }
 
   /** Does something as soon as a step can stand; see `Simulation.apply`. */
-  apply(does: Intervention): void {
+  apply(does: Action): void {
     const { world } = this.parts
     const at = this.nextTurn
     const place = this.add(at, does)
@@ -71,7 +71,7 @@ export class Course {
   }
 
   /** Does something at a time, or as soon after it as a step can stand; see `Simulation.plan`. */
-  plan(at: SimTime, does: Intervention): void {
+  plan(at: SimTime, does: Action): void {
     checkTime(at, this.asked)
     this.add(Math.max(at, this.nextTurn), does)
   }
@@ -81,13 +81,13 @@ export class Course {
     return this.turn.at === now && this.turn.events === events ? now : now + 1
   }
 
-  private add(at: SimTime, does: Intervention): number {
+  private add(at: SimTime, does: Action): number {
     const place = this.parts.world.plan(at, does)
     this.parts.recording.add({ at, does })
     return place
   }
 
-  private run(until: SimTime | (() => boolean), { maxEvents, by }: CourseLimits): RunEnd {
+  private run(until: SimTime | (() => boolean), { maxEvents, by }: CourseLimits): StopReason {
     const { world, watch, listeners, view } = this.parts
     const last = typeof until === 'number' ? until : Math.max(world.now, by)
     const wanted = typeof until === 'number' ? undefined : new Predicate(until)
@@ -116,7 +116,7 @@ export class Course {
   }
 
   /** Runs until a time, or until an expectation, the predicate or a listener's error ends it. */
-  private stretch(by: SimTime, maxEvents: number, wanted: Predicate | undefined): RunEnd {
+  private stretch(by: SimTime, maxEvents: number, wanted: Predicate | undefined): StopReason {
     const { world, watch, listeners, isComplete } = this.parts
     if (!watch.isWatching && wanted === undefined && !listeners.isUsed) {
       return world.runUntil(by, { maxEvents, isComplete })

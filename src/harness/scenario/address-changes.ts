@@ -1,12 +1,12 @@
 import type { SimTime } from '../../base/time.ts'
-import type { MachineBlueprint } from '../../world/runtime/config.ts'
+import type { MachineConfig } from '../../world/runtime/config.ts'
 import type { ScenarioStep } from './scenario.ts'
 
 /** A machine comes back with other addresses. */
 export interface Move {
   readonly at: SimTime
   readonly machine: string
-  readonly change: Partial<MachineBlueprint>
+  readonly change: Partial<MachineConfig>
 }
 
 /** Every move of these steps, by time; of one time, in the order of the steps. */
@@ -23,10 +23,10 @@ export function movesIn(steps: readonly ScenarioStep[]): readonly Move[] {
 
 /** Machines by name as they are after the moves up to a time: what steps call by name is there. */
 export function machinesAt(
-  machines: ReadonlyMap<string, MachineBlueprint>,
+  machines: ReadonlyMap<string, MachineConfig>,
   moves: readonly Move[],
   at: SimTime,
-): ReadonlyMap<string, MachineBlueprint> {
+): ReadonlyMap<string, MachineConfig> {
   const placed = new Map(machines)
   for (const { machine: name, change } of moves.filter((move) => move.at <= at)) {
     const machine = placed.get(name)

@@ -1,7 +1,7 @@
 import { type Issue, SimError } from '../../base/errors.ts'
 import { sourceText } from '../../base/text/source.ts'
 import { parseYaml, plainValue } from '../../base/text/yaml.ts'
-import type { Intervention } from '../../world/runtime/action.ts'
+import type { Action } from '../../world/runtime/action.ts'
 import { type Path, problem } from './issues.ts'
 import { knownNames } from './known-names.ts'
 import { locate, withoutByteOrderMark } from './parse.ts'
@@ -37,7 +37,7 @@ export function parseSteps(
   text: string,
   scenario: Scenario,
   options: StepsOptions,
-): readonly Intervention[] {
+): readonly Action[] {
   const source = sourceText(options.file, withoutByteOrderMark(text))
   const { document, issues } = parseYaml(source)
   if (issues.length > 0) throw new SimError(issues.map(aboutSteps))
@@ -56,7 +56,7 @@ const aboutSteps = (issue: Issue): Issue =>
   issue.code === 'TEXT_EMPTY' ? { ...issue, hint: 'Write a step, such as `heal`.' } : issue
 
 /** The name that an intervention gives: to its response, to a fault, or to a machine that it finds. */
-export function namesGiven(does: Intervention): readonly string[] {
+export function namesGiven(does: Action): readonly string[] {
   if (does.kind === 'find') return [does.name]
   return 'id' in does && does.id !== undefined ? [does.id] : []
 }
@@ -116,7 +116,7 @@ interface Entry {
 }
 
 /** Reads one entry as if it were the only step of a scenario. */
-function readStep(into: Resolving, { entry, path, names }: Entry): readonly Intervention[] {
+function readStep(into: Resolving, { entry, path, names }: Entry): readonly Action[] {
   const isWhole = typeof entry === 'object' && entry !== null && 'do' in entry
   if (isWhole && 'at' in entry) {
     into.problems.push(problem('SCENARIO_TIMED_STEP', [...path, 'at'], {}, 'key'))
@@ -133,7 +133,7 @@ function readStep(into: Resolving, { entry, path, names }: Entry): readonly Inte
   return does
 }
 
-function resolveNamed(into: Resolving, step: StepShape, names: Names): readonly Intervention[] {
+function resolveNamed(into: Resolving, step: StepShape, names: Names): readonly Action[] {
   const does = resolveDoing(into, ['steps', 0], step, step.as ?? names.next())
   for (const { id } of does.filter(isAsking)) {
     if (names.take(id)) continue

@@ -1,5 +1,5 @@
-import type { Intervention } from '../../world/runtime/action.ts'
-import type { MachineBlueprint } from '../../world/runtime/config.ts'
+import type { Action } from '../../world/runtime/action.ts'
+import type { MachineConfig } from '../../world/runtime/config.ts'
 
 /** Which programs a scenario can start. */
 export interface StartedPrograms {
@@ -16,8 +16,8 @@ const OF_UNITS = ['coreos-cloudinit', 'coreos-metadata', 'etcd2', 'fleetd', 'loc
 
 /** The programs of steps and of the machines' units; a unit can name any program in its user-data. */
 export function programsOf(
-  machines: readonly MachineBlueprint[],
-  does: readonly Intervention[],
+  machines: readonly MachineConfig[],
+  does: readonly Action[],
 ): StartedPrograms {
   const started = does.flatMap((done) => (done.kind === 'start' ? [done.program] : []))
   const hasUnits = machines.some(({ bare }) => !bare)

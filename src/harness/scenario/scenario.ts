@@ -1,11 +1,11 @@
 import type { Story } from '../../analysis/render/narration.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { Edition } from '../../base/version.ts'
-import type { Intervention } from '../../world/runtime/action.ts'
+import type { EtcdVersion } from '../../base/version.ts'
+import type { Action } from '../../world/runtime/action.ts'
 import type {
-  DiscoveryBlueprint,
-  MachineBlueprint,
-  NetworkBlueprint,
+  DiscoveryConfig,
+  MachineConfig,
+  NetworkConfig,
 } from '../../world/runtime/config.ts'
 import type { EventPattern } from '../../world/trace/pattern.ts'
 
@@ -18,7 +18,7 @@ export interface Scenario {
   readonly title: string
   /** Where the story is told, e.g. a document and its section; null when nowhere. */
   readonly source: string | null
-  readonly edition: Edition
+  readonly edition: EtcdVersion
   /** Any text; never empty. */
   readonly seed: string
   /** False: chance decides whether it goes as expected, and only its own seed is known to do so. */
@@ -27,12 +27,12 @@ export interface Scenario {
   readonly fails: string | null
   /** Wall-clock time of the start of the run, in microseconds since 1970. */
   readonly startUs: number
-  readonly network: NetworkBlueprint
+  readonly network: NetworkConfig
   /** Null when the world has no discovery service. */
-  readonly discovery: DiscoveryBlueprint | null
+  readonly discovery: DiscoveryConfig | null
   /** Token of `discovery.url`: what expectations about the registry mean; null without one. */
   readonly token: string | null
-  readonly machines: readonly MachineBlueprint[]
+  readonly machines: readonly MachineConfig[]
   /** By time, then by place in the file. */
   readonly steps: readonly ScenarioStep[]
   /** Bug switches that are on from the start. */
@@ -41,13 +41,13 @@ export interface Scenario {
   readonly story: Story
   readonly endsAt: SimTime
   /** Present where the seed decides what happens, too: another seed has other steps. */
-  readonly storm?: StormWish
+  readonly storm?: FuzzOptions
 }
 
 /** What is done at one moment: a line of `steps`; several interventions when it lists machines. */
 export interface ScenarioStep {
   readonly at: SimTime
-  readonly does: readonly Intervention[]
+  readonly does: readonly Action[]
 }
 
 /** A place in a scenario file, counted from 1. */
@@ -144,8 +144,8 @@ export interface ResponseClaim {
 }
 
 /** Which storms are wanted; the seed says the rest. */
-export interface StormWish {
-  readonly edition: Edition
+export interface FuzzOptions {
+  readonly edition: EtcdVersion
   /** True: more than a minority of machines may be struck at once. */
   readonly isBeyond: boolean
 }

@@ -1,7 +1,7 @@
 import { throwIssue } from '../../base/errors.ts'
 import { readCommandLine } from '../../etcd/etcdctl/command-line.ts'
 import { splitWords } from '../../etcd/etcdctl/shell-split.ts'
-import type { Intervention } from '../../world/runtime/action.ts'
+import type { Action } from '../../world/runtime/action.ts'
 import { parseSteps } from './parse-steps.ts'
 import type { Scenario } from './scenario.ts'
 
@@ -25,7 +25,7 @@ export const TYPED = 'command'
 export function readTyped(
   { line, machine, id }: Typed,
   scenario: Scenario,
-): readonly Intervention[] {
+): readonly Action[] {
   const words = splitWords(line)
   const [program, ...rest] = words ?? line.split(/\s+/)
   const via = machine
@@ -70,7 +70,7 @@ const VALUES: ReadonlyMap<string, string> = new Map([
 const FOLLOWS = /^-[sSv]*L[sSv]*$|^--location$/
 /** They change nothing here: how much is printed, and whose certificate is taken. */
 const QUIET = /^-[sSvifgk]+$/
-const MOST_REDIRECTS = 20
+const MAX_REDIRECTS = 20
 
 /** A curl step without its machine, from what people give curl when they talk to etcd. */
 function readCurl(words: readonly string[]): object {
@@ -95,7 +95,7 @@ function readCurl(words: readonly string[]): object {
     method: given.get('method')?.at(-1) ?? (data === undefined ? 'GET' : 'POST'),
     ...(data === undefined ? {} : { body: data.join('&') }),
     ...(timeout === undefined ? {} : { timeout: `${timeout}s` }),
-    redirects: given.has('follows') ? MOST_REDIRECTS : 0,
+    redirects: given.has('follows') ? MAX_REDIRECTS : 0,
   }
 }
 

@@ -1,9 +1,9 @@
 import type { Issue } from '../../base/errors.ts'
-import { sayNames } from '../../base/text/name-list.ts'
-import type { Intervention } from '../../world/runtime/action.ts'
+import { formatNameList } from '../../base/text/name-list.ts'
+import type { Action } from '../../world/runtime/action.ts'
 import type { Scenario } from './scenario.ts'
 
-type Start = Extract<Intervention, { readonly kind: 'start' }>
+type Start = Extract<Action, { readonly kind: 'start' }>
 
 /**
  * What a scenario is likely not to mean: user-data that name a discovery service which it does not have, and steps
@@ -39,7 +39,7 @@ function unknownServices(file: string, scenario: Scenario): readonly Issue[] {
     severity: 'warning',
     code: 'SCENARIO_NO_SERVICE',
     file,
-    message: `The user-data of ${sayNames(who)} name the discovery service ${host}, which this story does not have: nobody will answer.`,
+    message: `The user-data of ${formatNameList(who)} name the discovery service ${host}, which this story does not have: nobody will answer.`,
     hint:
       discovery === null
         ? `Add \`discovery: { url: ${url} }\`.`
@@ -75,7 +75,7 @@ function closedApis(file: string, scenario: Scenario): readonly Issue[] {
 }
 
 /** What a step asks by the API of version 2; empty for anything else. */
-function urlOf(does: Intervention): string {
+function urlOf(does: Action): string {
   if (does.kind === 'member') return does.endpoint
   return does.kind === 'request' && /:\d+\/v2\//.test(does.url) ? does.url : ''
 }

@@ -1,5 +1,5 @@
 import { formatDuration } from '../../base/text/duration.ts'
-import type { Intervention } from '../../world/runtime/action.ts'
+import type { Action } from '../../world/runtime/action.ts'
 import type { ScenarioStep } from './scenario.ts'
 import type { ScenarioInput } from './schema.ts'
 import type { StepWriting } from './steps/define-step.ts'
@@ -21,7 +21,7 @@ export function writeStep(writing: StepWriting, { at, does }: ScenarioStep): rea
 type Line = Omit<StepInput, 'at'>
 
 /** The name of an answer or a fault, and how long a fault lasts. */
-function writeRest(does: Intervention): Omit<Line, 'do'> {
+function writeRest(does: Action): Omit<Line, 'do'> {
   if (isAsking(does)) return { as: does.id }
   if (!isFault(does)) return {}
   const { id, lastsUs } = does
@@ -33,7 +33,7 @@ function writeRest(does: Intervention): Omit<Line, 'do'> {
 
 /** One line for several machines that undergo the same; undefined when they do not. */
 function joined(
-  does: readonly Intervention[],
+  does: readonly Action[],
   lines: readonly Line[],
 ): readonly Line[] | undefined {
   const [first] = lines

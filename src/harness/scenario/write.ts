@@ -3,11 +3,11 @@ import { formatRfc3339 } from '../../base/date.ts'
 import { formatDuration, formatDurationRange } from '../../base/text/duration.ts'
 import type { Bytes } from '../../sim/network/http.ts'
 import {
-  type DatasourceBlueprint,
+  type DatasourceConfig,
   DEFAULT_NETWORK,
-  type DiscoveryBlueprint,
-  type MachineBlueprint,
-  type NetworkBlueprint,
+  type DiscoveryConfig,
+  type MachineConfig,
+  type NetworkConfig,
 } from '../../world/runtime/config.ts'
 import { machineIdOf } from '../../world/runtime/machine-id.ts'
 import { machinesAt, movesIn } from './address-changes.ts'
@@ -40,7 +40,7 @@ export interface WrittenScenario {
  * const { yaml, files } = writeScenario(run.recorded())
  * ```
  */
-export function writeScenario(scenario: Scenario): WrittenScenario {
+export function serializeScenario(scenario: Scenario): WrittenScenario {
   const beside = new WrittenFiles()
   const document = new Document(inputOf(scenario, beside), { aliasDuplicateObjects: false })
   visit(document, {
@@ -125,7 +125,7 @@ const RANGES = [
   ['sync-time', 'syncTime'],
 ] as const
 
-function networkInput(network: NetworkBlueprint): NonNullable<ScenarioInput['network']> {
+function networkInput(network: NetworkConfig): NonNullable<ScenarioInput['network']> {
   const ranges = RANGES.flatMap(([word, key]) => {
     const range = formatDurationRange(network[key])
     return range === formatDurationRange(DEFAULT_NETWORK[key]) ? [] : [[word, range]]
@@ -141,7 +141,7 @@ function networkInput(network: NetworkBlueprint): NonNullable<ScenarioInput['net
 }
 
 function discoveryInput(
-  discovery: DiscoveryBlueprint,
+  discovery: DiscoveryConfig,
   edition: Scenario['edition'],
 ): NonNullable<ScenarioInput['discovery']> {
   const { ip, names, tokens, service, size, members, furtherIps, publicUrl } = discovery
@@ -161,14 +161,14 @@ function discoveryInput(
 }
 
 /** What stands before a token, with the address in place of a name: the names are told apart. */
-function placeOf({ ip, service, publicUrl }: DiscoveryBlueprint): string {
+function placeOf({ ip, service, publicUrl }: DiscoveryConfig): string {
   if (service?.kind === 'registry')
     return `http://${ip}:${service.port}/v2/keys${service.directory}`
   return publicUrl?.startsWith(`http://${ip}:`) === true ? publicUrl : `http://${ip}`
 }
 
 function machineInput(
-  machine: MachineBlueprint,
+  machine: MachineConfig,
   beside: WrittenFiles,
 ): ScenarioInput['machines'][number] {
   const { name, machineId, privateIpv4, publicIpv4, names, region } = machine
@@ -191,7 +191,7 @@ function machineInput(
 
 type DatasourceInput = NonNullable<ScenarioInput['machines'][number]['datasources']>[number]
 
-function datasourceInput(source: DatasourceBlueprint, beside: WrittenFiles): DatasourceInput {
+function datasourceInput(source: DatasourceConfig, beside: WrittenFiles): DatasourceInput {
   const { provider, userData, path, url, availableAt, answers, metaDataAnswers } = source
   const { recoversAt } = source
   return {

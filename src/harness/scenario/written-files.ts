@@ -7,7 +7,7 @@ import { type Bytes, bytesFromText } from '../../sim/network/http.ts'
 /** Longer texts stand in files of their own. */
 const LONGEST_INSIDE = 4096
 /** All documents and all steps that stand in the scenario itself: a longer one would not be read. */
-const MOST_INSIDE = 262_144
+const MAX_INSIDE = 262_144
 
 /** The files beside a scenario that is being written. */
 export class WrittenFiles {
@@ -26,7 +26,7 @@ export class WrittenFiles {
   /** How `user-data` names a document: by itself, or by a file where it is long, odd or one line. */
   document(text: string): string {
     const inside = this.documentsInside + text.length
-    if (text.includes('\n') && inside <= MOST_INSIDE && isWritable(text)) {
+    if (text.includes('\n') && inside <= MAX_INSIDE && isWritable(text)) {
       this.documentsInside = inside
       return text
     }
@@ -41,7 +41,7 @@ export function stepsOrFile<S>(
 ): { steps?: S[]; 'more-steps'?: string } {
   if (steps.length === 0) return {}
   const lines = steps.map((step) => `${JSON.stringify(step)}\n`).join('')
-  if (lines.length <= MOST_INSIDE) return { steps: [...steps] }
+  if (lines.length <= MAX_INSIDE) return { steps: [...steps] }
   return { 'more-steps': beside.add('steps', bytesFromText(lines), 'ndjson') }
 }
 

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../base/text/duration.ts'
 import type { Micros } from '../../base/time.ts'
-import { MOST_ATTEMPTS, pauseAfterAttempt } from './retry.ts'
+import { MAX_ATTEMPTS, pauseAfterAttempt } from './retry.ts'
 import type { Fetch, FetchAnswer } from './user-data-source.ts'
 
 /** What one attempt to fetch a document comes to, with what it logs, without the log time. */
@@ -24,8 +24,8 @@ export type FetchDecision =
  * FetchData.
  */
 export function decideFetch(fetch: Fetch, attempt: number, nowUs: Micros): FetchDecision {
-  if (attempt > MOST_ATTEMPTS) {
-    const why = `Unable to fetch data. Maximum retries reached: ${MOST_ATTEMPTS}`
+  if (attempt > MAX_ATTEMPTS) {
+    const why = `Unable to fetch data. Maximum retries reached: ${MAX_ATTEMPTS}`
     return { kind: 'failed', log: [], why }
   }
   const answer = nowUs >= fetch.recoversAtUs ? 200 : fetch.answer

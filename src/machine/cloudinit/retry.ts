@@ -3,7 +3,7 @@ import { type Micros, minutes, ms, seconds } from '../../base/time.ts'
 /** How long coreos-cloudinit asks for a datasource before it gives up. */
 export const AVAILABILITY_LIMIT: Micros = minutes(5)
 /** How often coreos-cloudinit tries to fetch one document. */
-export const MOST_ATTEMPTS = 15
+export const MAX_ATTEMPTS = 15
 
 const FIRST_CHECK_DELAY = ms(100)
 const LONGEST_CHECK_DELAY = seconds(30)

@@ -31,7 +31,7 @@ import { explainFailure } from './parse-errors.ts'
 import { mendYaml } from './repair-yaml.ts'
 import type { UnitTrouble } from './unit-issue.ts'
 
-const MOST_MENDED = 50
+const MAX_MENDED = 50
 const TOP: Mark = { index: 0, line: 0, column: 0 }
 
 /**
@@ -207,7 +207,7 @@ function readMending(source: SourceText): Mended {
   const issues: Issue[] = []
   // A byte order mark would become part of the first key.
   let parsed = sourceText(source.file, source.text.replace(/^\ufeff/, ''))
-  for (let round = 0; round < MOST_MENDED; round += 1) {
+  for (let round = 0; round < MAX_MENDED; round += 1) {
     const document = readLibyaml(parsed.text, 'v3')
     if (document.kind !== 'failed') break
     const issue = explainFailure(parsed, document, belongs)

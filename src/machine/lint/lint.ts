@@ -15,7 +15,7 @@ import { lintLines } from './text.ts'
 import { lintUnits } from './units.ts'
 
 /** Mistakes of the YAML itself that are looked for: a text with more is no cloud-config. */
-const MOST_MENDED = 50
+const MAX_MENDED = 50
 const HEADER = '#cloud-config'
 
 /** What a document is judged for. */
@@ -116,7 +116,7 @@ function readMending(source: SourceText): Mended {
   }
   // A byte order mark would become part of the first key.
   let parsed = sourceText(source.file, source.text.replace(/^\ufeff/, ''))
-  for (let round = 0; round < MOST_MENDED; round += 1) {
+  for (let round = 0; round < MAX_MENDED; round += 1) {
     const issue = explainYaml(parsed)
     if (issue === undefined) return { parsed, issues, isReadable: true }
     issues.push(inOriginal(source, issue))

@@ -23,7 +23,7 @@ export interface ListedMember {
 }
 
 /** How much a member holds for its clients. */
-export interface HeldKeys {
+export interface KeyStats {
   /** Keys with a value that listings of version 2 show. */
   readonly count: number
   /** Keys of version 3, and the revision of the last change; null where there is no version 3. */
@@ -51,7 +51,7 @@ export interface MemberView {
   /** Name of the leader this member believes in; empty when it knows none. */
   readonly leader: string
   /** Lineage of its cluster; null before the founding entry is in its log. */
-  readonly lineage: string | null
+  readonly clusterId: string | null
   /** Registry of this member, by name in byte order. */
   readonly members: readonly ListedMember[]
   /** Entries known as committed; 0 before the first. */
@@ -65,7 +65,7 @@ export interface MemberView {
   /** Full keys of a directory's children, hidden ones left out, in byte order. */
   readonly childrenOf: (key: string) => readonly string[]
   /** Counts all keys: costly. */
-  readonly keys: () => HeldKeys
+  readonly keys: () => KeyStats
   /** Whether a key of version 3 has a value now; left out where there is no version 3. */
   readonly holds?: (key: string) => boolean
   /** All changes since the last compaction, in their order; left out where there is no version 3. */
@@ -79,7 +79,7 @@ export const NO_MEMBER: MemberView = {
   isLearner: false,
   term: 0,
   leader: '',
-  lineage: null,
+  clusterId: null,
   members: [],
   commitIndex: 0,
   lastIndex: 0,

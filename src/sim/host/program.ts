@@ -1,4 +1,4 @@
-import type { Edition } from '../../base/version.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import type { NetworkInput } from '../network/environment.ts'
 import type { WriteId } from './disk.ts'
 import type { MemberView } from './member-view.ts'
@@ -53,7 +53,7 @@ export interface Program<S, O = StartOptions, H extends System = System> {
    * Hosts of this edition run it under its name, before a program that names none: there are two
    * programs called "etcd".
    */
-  readonly edition?: Edition
+  readonly edition?: EtcdVersion
   /** The timer names it uses, at most 100: their order ranks timers that come due together. */
   readonly timers: readonly TimerName[]
   /** True when it handles SIGTERM and SIGINT itself; otherwise they end it at once. */
@@ -68,7 +68,7 @@ export interface Program<S, O = StartOptions, H extends System = System> {
    *
    * Quiet times are leapt over, and no leap passes such a limit.
    */
-  leftUntil?(state: S, system: H): readonly number[]
+  fastForwardLimits?(state: S, system: H): readonly number[]
   /** How a member of a cluster stands, for claims and tests; for programs that are one. Changes nothing. */
   inspect?(state: S): MemberView
   /** A copy that shares only immutable values (entries, messages, strings). */

@@ -35,7 +35,7 @@ export interface System {
   /** Sends more of the body of a request that is open (`isOpen`). */
   send(exchange: ExchangeId, body: Body): void
   /** Ends the body of a request that is open; its answer may go on. */
-  closeHalf(exchange: ExchangeId): void
+  closeSend(exchange: ExchangeId): void
   /** Gives up an exchange of this client; no further input about it follows. */
   abort(exchange: ExchangeId): void
   /**
@@ -73,7 +73,7 @@ export interface System {
    * Tells the checks about something that happens for ever in an idle cluster (a clock entry in the
    * log): never kept in the chronicle.
    */
-  emitRoutine<E extends DomainEvent>(event: E): void
+  emitTransient<E extends DomainEvent>(event: E): void
   /** Tells whoever started this process that it is up now, as by sd_notify; once is enough. */
   notifyReady(): void
   /** Ends this process; nothing else is handled afterwards. */

@@ -10,7 +10,7 @@ const BUCKET_MASK = NEAR_SPAN - 1
 /** One less than the number of groups of 1024 buckets. */
 const GROUP_MASK = (NEAR_SPAN >> 10) - 1
 /** How many of what shares a time are searched for an event's place among them. */
-const MOST_SEARCHED = 8
+const MAX_SEARCHED = 8
 
 /**
  * What is due within the next `NEAR_SPAN` microseconds: a ring of buckets that slides along with
@@ -128,7 +128,7 @@ export class NearRing {
     }
     let after = first
     let searched = 0
-    while (searched < MOST_SEARCHED && slots.isBefore(after, slot)) {
+    while (searched < MAX_SEARCHED && slots.isBefore(after, slot)) {
       after = nexts[after] ?? 0
       searched += 1
     }
@@ -138,7 +138,7 @@ export class NearRing {
     previous[after] = slot
     if (after === first) firsts[bucket] = slot
     else nexts[before] = slot
-    if (searched === MOST_SEARCHED) firsts[bucket] = -2 - first
+    if (searched === MAX_SEARCHED) firsts[bucket] = -2 - first
   }
 
   /** A copy over a copy of the slots. */

@@ -4,21 +4,21 @@ import { IN_RING, NEAR_SPAN, NearRing } from './bucket-ring.ts'
 import { DueHeap, IN_HEAP } from './due-heap.ts'
 import type { Scheduled } from './event-priority.ts'
 import { EventSlots } from './event-slots.ts'
-import { MOST_SORTED, SortedSlots } from './sorted-slots.ts'
+import { MAX_SORTED, SortedSlots } from './sorted-slots.ts'
 import { FarWheel } from './timing-wheel.ts'
 
 /**
- * Below this many all move back to the sorted list. Well below `MOST_SORTED`, so that no load moves
+ * Below this many all move back to the sorted list. Well below `MAX_SORTED`, so that no load moves
  * them to and fro.
  */
 const BACK_TO_SORTED = 56
-const MOST_NUMBER = 2 ** 31 - 1
-const MOST_TIME = Number.MAX_SAFE_INTEGER
+const MAX_NUMBER = 2 ** 31 - 1
+const MAX_TIME = Number.MAX_SAFE_INTEGER
 const BAD_TIME = 'an event is due now or later, at a whole microsecond'
 const BAD_NUMBER = 'ranks and serials are whole numbers of 31 bits'
-const MOST_GENERATION = 2 ** 11 - 1
+const MAX_GENERATION = 2 ** 11 - 1
 const SLOT_BITS = 20
-const MOST_SLOT = 2 ** SLOT_BITS - 1
+const MAX_SLOT = 2 ** SLOT_BITS - 1
 /** The bits of a time that number its bucket in the ring. */
 const BUCKET_MASK = NEAR_SPAN - 1
 
@@ -135,7 +135,7 @@ export class EventQueue<P> {
   push(at: SimTime, rank: number, serial: number, payload: P, cause: number): number {
     const distance = at - this.at
     if (distance >>> 0 !== distance) this.assertTime(at)
-    assert((rank & MOST_NUMBER) === rank && (serial & MOST_NUMBER) === serial, BAD_NUMBER)
+    assert((rank & MAX_NUMBER) === rank && (serial & MAX_NUMBER) === serial, BAD_NUMBER)
     if (this.free < 0) this.grow()
     const { firsts, bits, groups, nexts, free: slot } = this
     this.free = nexts[slot] ?? -1
@@ -163,7 +163,7 @@ export class EventQueue<P> {
 
   /** Takes a pending event out. Using the handle of a popped or cancelled one is a broken promise. */
   cancel(handle: number): void {
-    const slot = handle & MOST_SLOT
+    const slot = handle & MAX_SLOT
     const generation = this.generations[slot]
     const isPending = generation === handle >> SLOT_BITS && slot !== this.current
     assert(isPending, 'a handle names a pending event')
@@ -234,7 +234,7 @@ export class EventQueue<P> {
 
   /** What a whole distance of 32 bits shows at once. */
   private assertTime(at: SimTime): void {
-    assert(at >= this.at && at <= MOST_TIME && Math.floor(at) === at, BAD_TIME)
+    assert(at >= this.at && at <= MAX_TIME && Math.floor(at) === at, BAD_TIME)
   }
 
   private grow(): void {
@@ -253,7 +253,7 @@ export class EventQueue<P> {
   private release(slot: number): void {
     const { generations } = this
     this.nexts[slot] = this.free
-    generations[slot] = ((generations[slot] ?? 0) + 1) & MOST_GENERATION
+    generations[slot] = ((generations[slot] ?? 0) + 1) & MAX_GENERATION
     this.free = slot
     this.payloads[slot] = undefined
   }
@@ -355,7 +355,7 @@ export class EventQueue<P> {
   }
 
   private addSorted(slot: number, at: SimTime): void {
-    if (this.sorted.size < MOST_SORTED) {
+    if (this.sorted.size < MAX_SORTED) {
       this.sorted.add(slot, at)
       return
     }

@@ -3,7 +3,7 @@ import type { Scheduled } from './event-priority.ts'
 import { doubled } from './grow-array.ts'
 
 const FIRST_SLOTS = 64
-const MOST_SLOTS = 2 ** 20
+const MAX_SLOTS = 2 ** 20
 
 /**
  * The numbers of pending events, by slot. Slots stay where they are, whatever orders them.
@@ -38,7 +38,7 @@ export class EventSlots {
   /** Doubles the table. @returns The first of the new slots: a list, in order, that ends in -1. */
   grow(): number {
     const first = this.count
-    assert(first < MOST_SLOTS, 'at most 2^20 events are pending')
+    assert(first < MAX_SLOTS, 'at most 2^20 events are pending')
     const times = new Float64Array(first * 2)
     times.set(this.times)
     this.times = times

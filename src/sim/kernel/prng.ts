@@ -25,7 +25,7 @@ interface Streams {
  * Chance as a function of (seed, stream, counter): the same name gives the same draws whatever else
  * was drawn, and in whatever order streams were first used. State is the counters.
  */
-export class Chance {
+export class Prng {
   private streams: Streams
   /** The two keys of each stream. One that a copy has named first has none until it is named here. */
   private lefts = new Int32Array(FIRST_STREAMS)
@@ -48,7 +48,7 @@ export class Chance {
    * @param seed Any text.
    * @throws {SimError} PRNG_MISSING_SEED when it is empty: the generator would choose one itself.
    */
-  constructor(seed: string, from?: Chance) {
+  constructor(seed: string, from?: Prng) {
     this.streams = from?.streams ?? streamsOf(seed)
     if (from === undefined) return
     this.lefts = from.lefts.slice()
@@ -154,8 +154,8 @@ export class Chance {
   }
 
   /** A copy that draws by itself. Numbers of streams are the same in both. */
-  clone(): Chance {
-    return new Chance('', this)
+  clone(): Prng {
+    return new Prng('', this)
   }
 
   /**
@@ -163,7 +163,7 @@ export class Chance {
    *
    * @throws {SimError} PRNG_MISSING_SEED.
    */
-  reseeded(seed: string): Chance {
+  reseeded(seed: string): Prng {
     const copy = this.clone()
     const { numbers, names } = this.streams
     // Streams keep their numbers: whatever draws from them holds these.

@@ -20,7 +20,7 @@ export interface RunLimits {
 }
 
 /** How a run ended, when, and how many events it handled (the stop event is not counted). */
-export interface RunEnd {
+export interface StopReason {
   readonly kind: 'time-reached' | 'condition-met' | 'idle' | 'budget-spent'
   readonly at: SimTime
   readonly events: number
@@ -34,7 +34,7 @@ export interface RunEnd {
  *
  * @param until Asked before the first event and after each; without it the run ends by itself.
  */
-export function runLoop(world: Steppable, limits: RunLimits, until?: () => boolean): RunEnd {
+export function runLoop(world: Steppable, limits: RunLimits, until?: () => boolean): StopReason {
   let events = 0
   if (until?.() === true) return { kind: 'condition-met', at: world.now, events }
   while (events < limits.maxEvents) {

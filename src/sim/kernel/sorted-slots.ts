@@ -6,7 +6,7 @@ import type { EventSlots } from './event-slots.ts'
  * in a cluster most of what is pending are far deadlines, and packets find their places at the end:
  * three members of 3.4 (50 pending) live 10 % faster by the list.
  */
-export const MOST_SORTED = 80
+export const MAX_SORTED = 80
 
 /** A few pending slots, by time, then rank, then serial. */
 export class SortedSlots {
@@ -18,8 +18,8 @@ export class SortedSlots {
 
   constructor(slots: EventSlots, from?: SortedSlots) {
     this.slots = slots
-    this.times = from?.times.slice() ?? new Float64Array(MOST_SORTED)
-    this.order = from?.order.slice() ?? new Int32Array(MOST_SORTED)
+    this.times = from?.times.slice() ?? new Float64Array(MAX_SORTED)
+    this.order = from?.order.slice() ?? new Int32Array(MAX_SORTED)
     this.count = from?.count ?? 0
   }
 
@@ -28,7 +28,7 @@ export class SortedSlots {
     return this.count
   }
 
-  /** Puts a slot in its place; only while there are fewer than `MOST_SORTED`. */
+  /** Puts a slot in its place; only while there are fewer than `MAX_SORTED`. */
   add(slot: number, at: SimTime): void {
     const { times, order } = this
     let position = this.count

@@ -1,13 +1,13 @@
 import { resolve } from './dns.ts'
 import type { NetworkPort } from './environment.ts'
-import type { BarredWhy } from './event.ts'
+import type { BlockReason } from './event.ts'
 import { firewallAction } from './firewall.ts'
 import type { Endpoint } from './http.ts'
 import { blocks } from './link.ts'
 import { knownLink, type Network } from './state.ts'
 
 /** Tells the trace of a dial that cannot succeed, once for each host and address. */
-export function noteBarred(
+export function noteBlocked(
   network: Network,
   port: NetworkPort,
   from: number,
@@ -15,22 +15,22 @@ export function noteBarred(
 ): void {
   const owner = network.names.get(target.host)
   if (owner === undefined) return
-  const why = whyBarred(network, from, owner, target)
+  const why = whyBlocked(network, from, owner, target)
   if (why === undefined) return
   const address = `${target.host}:${target.port}`
   const key = `${from} ${address}`
-  if (network.barred.has(key)) return
-  network.barred.add(key)
+  if (network.blocked.has(key)) return
+  network.blocked.add(key)
   const to = network.hosts[owner]?.name ?? ''
   port.emit(from, { kind: 'dial.blocked', to, address, why })
 }
 
-function whyBarred(
+function whyBlocked(
   network: Network,
   from: number,
   owner: number,
   target: Endpoint,
-): BarredWhy | undefined {
+): BlockReason | undefined {
   if (resolve(network, from, target.host).kind === 'silent') return 'no-route'
   const link = knownLink(network, from, owner)
   // A blocked dial is what a firewall without an answer makes of it, as long as nothing heals.

@@ -1,5 +1,5 @@
 import type { SimTime } from '../../base/time.ts'
-import type { Chance } from '../kernel/prng.ts'
+import type { Prng } from '../kernel/prng.ts'
 import type { NetworkEvent } from './event.ts'
 import type { Body, ConnectionFailure, ExchangeId, Head, HttpRequest } from './http.ts'
 import type { DropReason, Packet } from './packet.ts'
@@ -34,7 +34,7 @@ export type NetworkInput =
 /** What the network needs of the world around it. */
 export interface NetworkPort {
   readonly now: SimTime
-  readonly chance: Chance
+  readonly chance: Prng
   /** Queues the arrival of a packet; `rank` is its link's, `serial` its number there. */
   launch(at: SimTime, rank: number, serial: number, packet: Packet): void
   /** Hands an input to a process; nothing happens when it has ended. */
@@ -48,6 +48,6 @@ export interface NetworkPort {
   restLimit(process: number, connection: number): void
   /** Tells the trace; `host` is whose view it is, null for the network as a whole. */
   emit(host: number | null, event: NetworkEvent): void
-  emitRoutine(host: number, event: NetworkEvent): void
+  emitTransient(host: number, event: NetworkEvent): void
   recordPacket(packet: Packet, fate: 'delivered' | DropReason): void
 }

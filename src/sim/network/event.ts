@@ -7,7 +7,7 @@ export type NetworkEvent =
   | HttpFailed
   | LinkDropping
   | LinkDelivering
-  | DialBarred
+  | DialBlocked
 
 /** A request left its client. Calls between Raft peers are not chronicled. */
 export interface HttpRequested {
@@ -66,14 +66,14 @@ export interface LinkDelivering {
  * A host dialled what cannot be reached from it, whatever runs there. Told at the first such dial,
  * and again after a firewall's rule or a block was added. Nobody on the spot knows it.
  */
-export interface DialBarred {
+export interface DialBlocked {
   readonly kind: 'dial.blocked'
   /** Host that has the address. */
   readonly to: string
   /** As it was dialled: `host:port`. */
   readonly address: string
-  readonly why: BarredWhy
+  readonly why: BlockReason
 }
 
 /** `no-route`: a private address of another region. `firewall`: a rule of one, or a block. */
-export type BarredWhy = 'no-route' | 'firewall'
+export type BlockReason = 'no-route' | 'firewall'

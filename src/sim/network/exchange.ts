@@ -1,6 +1,6 @@
 import { assert } from '../../base/assert.ts'
 import { NEVER, type SimTime } from '../../base/time.ts'
-import { noteBarred } from './blocked-dial.ts'
+import { noteBlocked } from './blocked-dial.ts'
 import { addressBehind, resolve, sourceAddress } from './dns.ts'
 import type { NetworkPort } from './environment.ts'
 import {
@@ -73,10 +73,10 @@ export function openExchange(
   if (pooled !== undefined) {
     putOnWire(network, port, connection, exchange)
   } else {
-    noteBarred(network, port, client.host, target)
+    noteBlocked(network, port, client.host, target)
     // An unknown name fails at once, but as an input of its own: after this call has returned.
-    const patience = isAbsent(network, serverHost) ? NO_ROUTE_US : NEVER
-    const dialUs = resolved.kind === 'unknown' ? 0 : Math.min(timeouts.dial, patience)
+    const timeout = isAbsent(network, serverHost) ? NO_ROUTE_US : NEVER
+    const dialUs = resolved.kind === 'unknown' ? 0 : Math.min(timeouts.dial, timeout)
     const dialLimit = port.now + dialUs
     armNext(port, connection, exchange, dialLimit)
     if (serverHost >= 0) sendToServer(network, port, connection, 'syn', NO_CARGO)
@@ -189,7 +189,7 @@ export function failExchange(
       failure,
     } as const
     if (exchange.quiet === 'no') port.emit(connection.clientHost, event)
-    else port.emitRoutine(connection.clientHost, event)
+    else port.emitTransient(connection.clientHost, event)
   }
   port.deliver(exchange.client, { kind: 'failed', exchange: exchange.id, failure })
 }

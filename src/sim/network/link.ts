@@ -1,5 +1,5 @@
 import type { SimTime } from '../../base/time.ts'
-import type { Chance } from '../kernel/prng.ts'
+import type { Prng } from '../kernel/prng.ts'
 import { type FaultyLink, NO_FAULTS } from './link-faults.ts'
 import { type DropReason, fateCode } from './packet.ts'
 
@@ -70,7 +70,7 @@ export function isUnsure({
 }
 
 /** Draws how long the next packet travels: latency, slowness and now and then a detour. */
-export function drawTravel(link: Link, chance: Chance): number {
+export function drawTravel(link: Link, chance: Prng): number {
   let travel = chance.between(link.latencyStream, link.lowUs, link.highUs) + link.slowUs
   if (
     link.reorderPerMillion > 0 &&
@@ -82,7 +82,7 @@ export function drawTravel(link: Link, chance: Chance): number {
 }
 
 /** Draws whether a packet is sent twice, on a link that may do so. */
-export function drawsDuplicate(link: Link, chance: Chance): boolean {
+export function drawsDuplicate(link: Link, chance: Prng): boolean {
   return happens(chance, `duplicate ${link.label}`, link.duplicatePerMillion)
 }
 
@@ -96,7 +96,7 @@ export const NO_DIAL = -1
  */
 export function dropReason(
   link: Link,
-  chance: Chance,
+  chance: Prng,
   dialledPort: number,
 ): DropReason | undefined {
   if (link.cut) return 'cut'
@@ -134,13 +134,13 @@ export function blocks(link: Link, port: number): boolean {
   return link.blockedPorts === 'all' || link.blockedPorts.includes(port)
 }
 
-function happens(chance: Chance, stream: string, perMillion: number): boolean {
+function happens(chance: Prng, stream: string, perMillion: number): boolean {
   return chance.between(chance.stream(stream), 1, 1_000_000) <= perMillion
 }
 
 const DIAL_TRIES = 6
 const DATA_TRIES = 15
-const LONGEST_PAUSE_US = 120_000_000
+const MAX_PAUSE_US = 120_000_000
 
 /** How many more times a packet is sent again if it is always dropped. */
 export function triesLeft(isDial: boolean, attempt: number): number {
@@ -163,7 +163,7 @@ export function resendAfter(isDial: boolean, attempt: number, evenDials = 0): Si
   let pause = isDial ? 1_000_000 : 200_000
   let after = pause
   for (let tried = 0; tried < attempt; tried += 1) {
-    if (!isDial || tried >= evenDials) pause = Math.min(pause * 2, LONGEST_PAUSE_US)
+    if (!isDial || tried >= evenDials) pause = Math.min(pause * 2, MAX_PAUSE_US)
     after += pause
   }
   return after

@@ -21,7 +21,7 @@ type RefusedDial = 'nobody-listens' | 'listens-elsewhere' | 'firewall' | 'host-r
 const OPEN: DialOutlook = { kind: 'open' }
 
 /** Tells what a dial from a host would meet. Nothing is sent, and nothing is drawn. */
-export function dialOutlook(
+export function reachability(
   network: Network,
   from: number,
   target: Endpoint,

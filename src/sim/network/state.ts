@@ -1,6 +1,6 @@
 import { present } from '../../base/assert.ts'
 import { PACKET, rankOf } from '../kernel/event-priority.ts'
-import type { Chance } from '../kernel/prng.ts'
+import type { Prng } from '../kernel/prng.ts'
 import type { FirewallRule } from './firewall.ts'
 import type { ExchangeId, Head, HttpRequest, Method, Timeouts } from './http.ts'
 import { InFlight } from './in-flight.ts'
@@ -118,7 +118,7 @@ export interface Network {
   /** The last rule that is about a dial decides. */
   firewall: readonly FirewallRule[]
   /** Dials told to be barred since a rule or a block was last added: `host number address`. */
-  readonly barred: Set<string>
+  readonly blocked: Set<string>
   readonly ranges: NetworkRanges
   nextConnection: number
   nextExchange: ExchangeId
@@ -156,7 +156,7 @@ export interface HostPlan {
 export function createNetwork(
   hosts: readonly HostPlan[],
   ranges: NetworkRanges,
-  chance: Chance,
+  chance: Prng,
   firewall: readonly FirewallRule[] = [],
 ): Network {
   const names = new Map<string, number>()
@@ -180,7 +180,7 @@ export function createNetwork(
     pools: new InFlight(),
     tampers: [],
     firewall,
-    barred: new Set(),
+    blocked: new Set(),
     ranges,
     nextConnection: 1,
     nextExchange: 1,
@@ -203,7 +203,7 @@ export function cloneNetwork(network: Network): Network {
     pools: network.pools.clone((idle) => [...idle]),
     tampers: network.tampers.map((tamper) => ({ ...tamper })),
     firewall: network.firewall,
-    barred: new Set(network.barred),
+    blocked: new Set(network.blocked),
     ranges: network.ranges,
     nextConnection: network.nextConnection,
     nextExchange: network.nextExchange,
@@ -227,11 +227,11 @@ export function knownLink(network: Network, from: number, to: number): Link | un
 }
 
 /** The link of a direction; made at its first use, with the range the blueprint gives it. */
-export function linkOf(network: Network, chance: Chance, from: number, to: number): Link {
+export function linkOf(network: Network, chance: Prng, from: number, to: number): Link {
   return knownLink(network, from, to) ?? makeLink(network, chance, from, to)
 }
 
-function makeLink(network: Network, chance: Chance, from: number, to: number): Link {
+function makeLink(network: Network, chance: Prng, from: number, to: number): Link {
   const fromName = network.hosts[from]?.name ?? ''
   const toName = network.hosts[to]?.name ?? ''
   const label = `${fromName}->${toName}`

@@ -74,7 +74,7 @@ function joinsUnsent(
 ): boolean {
   const { length } = unsentOf(connection, packet.towards)
   if (length === 0) return false
-  if (!isWritten(packet.kind) || length >= MOST_UNSENT) {
+  if (!isWritten(packet.kind) || length >= MAX_UNSENT) {
     // The last word overtakes what was never sent.
     takeUnsent(connection, packet.towards)
     return false
@@ -85,7 +85,7 @@ function joinsUnsent(
 }
 
 /** Packets of one direction that wait together; later ones wait each for itself. */
-const MOST_UNSENT = 1000
+const MAX_UNSENT = 1000
 
 function isCutOff(network: Network, link: Link): boolean {
   const { hosts } = network

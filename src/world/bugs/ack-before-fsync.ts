@@ -1,7 +1,7 @@
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd issue 14140; Raft paper, figure 2. */
-export const ACK_BEFORE_FSYNC: BugSwitch = {
+export const ACK_BEFORE_FSYNC: InjectedBug = {
   name: 'ack-before-fsync',
   replaces: 'member.sendsUnsaved',
   plant: (rules) => ({

@@ -1,7 +1,7 @@
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd issue 13766 and the postmortem of 3.5. */
-export const APPLIED_INDEX_AHEAD: BugSwitch = {
+export const APPLIED_INDEX_AHEAD: InjectedBug = {
   name: 'applied-index-ahead',
   replaces: 'member.resumesAfter',
   plant: (rules) => ({

@@ -1,5 +1,5 @@
 import type { FoundingEvidence } from '../../etcd/discovery/bug-hooks.ts'
-import type { BugSwitch, WorldRules } from '../runtime/bug-hooks.ts'
+import type { InjectedBug, WorldRules } from '../runtime/bug-hooks.ts'
 
 /**
  * Lets a machine found a cluster when nobody who is listed answers, or nobody is listed at all.
@@ -12,7 +12,7 @@ export function mayFoundWhenSilent(evidence: FoundingEvidence): boolean {
 }
 
 /** Takes silence for death, and so makes a second cluster under one token. */
-export const ASSUME_DEAD_MEANS_NEW: BugSwitch = {
+export const ASSUME_DEAD_MEANS_NEW: InjectedBug = {
   name: 'assume-dead-means-new',
   replaces: 'discovery.mayFound',
   plant: plantRule,

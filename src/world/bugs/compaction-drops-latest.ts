@@ -1,7 +1,7 @@
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd issue 22376. */
-export const COMPACTION_TAKES_LATEST: BugSwitch = {
+export const COMPACTION_TAKES_LATEST: InjectedBug = {
   name: 'compaction-drops-latest',
   replaces: 'member.keepsLatest',
   plant: (rules) => ({

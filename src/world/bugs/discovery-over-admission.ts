@@ -1,8 +1,8 @@
 import type { Registration } from '../../etcd/discovery/v2-decision.ts'
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: rook issue 273; etcd pull request 3094. */
-export const DISCOVERY_OVER_ADMISSION: BugSwitch = {
+export const DISCOVERY_OVER_ADMISSION: InjectedBug = {
   name: 'discovery-over-admission',
   replaces: 'discovery.seats',
   plant: (rules) => ({

@@ -1,7 +1,7 @@
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd pull request 14685. */
-export const ENTRY_APPLIED_TWICE: BugSwitch = {
+export const ENTRY_APPLIED_TWICE: InjectedBug = {
   name: 'entry-applied-twice',
   replaces: 'member.appliesAgain',
   plant: (rules) => ({

@@ -1,7 +1,7 @@
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: Raft paper, section 5.2: what a wrong count after a change of members comes to (etcd pull request 11640). */
-export const HALF_IS_A_MAJORITY: BugSwitch = {
+export const HALF_IS_A_MAJORITY: InjectedBug = {
   name: 'half-is-a-majority',
   replaces: 'raft.majority',
   plant: (rules) => ({

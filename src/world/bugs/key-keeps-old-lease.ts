@@ -1,7 +1,7 @@
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd issue 6102: what is to become of a key that has hung on several leases. */
-export const KEY_KEEPS_OLD_LEASE: BugSwitch = {
+export const KEY_KEEPS_OLD_LEASE: InjectedBug = {
   name: 'key-keeps-old-lease',
   replaces: 'member.movesKeys',
   plant: (rules) => ({

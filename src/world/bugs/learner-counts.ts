@@ -1,7 +1,7 @@
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd pull request 11640; Raft thesis, section 4.2.1. */
-export const LEARNER_COUNTS: BugSwitch = {
+export const LEARNER_COUNTS: InjectedBug = {
   name: 'learner-counts',
   replaces: 'member.learnersVote',
   plant: (rules) => ({

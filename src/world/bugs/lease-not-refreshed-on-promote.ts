@@ -1,7 +1,7 @@
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd pull request 4778. */
-export const LEASES_END_WITH_LEADER: BugSwitch = {
+export const LEASES_END_WITH_LEADER: InjectedBug = {
   name: 'lease-not-refreshed-on-promote',
   replaces: 'member.renewsLeases',
   plant: (rules) => ({

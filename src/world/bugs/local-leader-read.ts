@@ -1,7 +1,7 @@
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd issue 741. */
-export const LOCAL_LEADER_READ: BugSwitch = {
+export const LOCAL_LEADER_READ: InjectedBug = {
   name: 'local-leader-read',
   replaces: 'member.readsThroughLog',
   plant: (rules) => ({

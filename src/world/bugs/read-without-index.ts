@@ -1,7 +1,7 @@
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: Raft thesis, section 6.4: a leader that reads at once may have been deposed. */
-export const READ_WITHOUT_INDEX: BugSwitch = {
+export const READ_WITHOUT_INDEX: InjectedBug = {
   name: 'read-without-index',
   replaces: 'member.readsByIndex',
   plant: (rules) => ({

@@ -1,6 +1,6 @@
 import { type Issue, SimError } from '../../base/errors.ts'
 import { nearestName } from '../../base/text/suggest.ts'
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 import { ACK_BEFORE_FSYNC } from './ack-before-fsync.ts'
 import { APPLIED_INDEX_AHEAD } from './applied-index-ahead.ts'
 import { ASSUME_DEAD_MEANS_NEW } from './assume-dead-means-new.ts'
@@ -32,7 +32,7 @@ import { WATCH_SKIPS_PAST } from './watch-skips-history.ts'
  * Every planted bug, in the order of the catalogue: what `bugs` and `bug` steps of a scenario and the option
  * `bugs` of a run may name.
  */
-export const BUGS: readonly BugSwitch[] = [
+export const BUGS: readonly InjectedBug[] = [
   VOTE_NOT_PERSISTED,
   TORN_VOTE_RECORD,
   TERM_RESET_ON_RESTART,
@@ -69,7 +69,7 @@ export const BUG_NAMES: readonly string[] = BUGS.map(({ name }) => name)
  *
  * @throws {SimError} BUG_UNKNOWN for every name that no bug has.
  */
-export function findBugs(names: readonly string[]): readonly BugSwitch[] {
+export function findBugs(names: readonly string[]): readonly InjectedBug[] {
   const unknown = names.filter((name) => !BUG_NAMES.includes(name))
   if (unknown.length > 0) throw new SimError(unknown.map(refusal))
   return names.flatMap((name) => BUGS.filter((bug) => bug.name === name))

@@ -1,7 +1,7 @@
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd issue 21178. */
-export const REJOIN_EMPTY_DIRECTORY: BugSwitch = {
+export const REJOIN_EMPTY_DIRECTORY: InjectedBug = {
   name: 'rejoin-empty-directory',
   replaces: 'discovery.registersAgain',
   plant: (rules) => ({

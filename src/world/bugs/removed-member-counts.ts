@@ -1,7 +1,7 @@
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: Raft thesis, section 4.1; etcd v3.4.23, etcdserver/server.go, applyConfChange. */
-export const REMOVED_MEMBER_COUNTS: BugSwitch = {
+export const REMOVED_MEMBER_COUNTS: InjectedBug = {
   name: 'removed-member-counts',
   replaces: 'member.tellsOfRemovals',
   plant: (rules) => ({

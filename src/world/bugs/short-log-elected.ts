@@ -1,8 +1,8 @@
 import type { VoteRequest } from '../../etcd/raft/bug-hooks.ts'
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: Raft paper, section 5.4.1. */
-export const SHORT_LOG_ELECTED: BugSwitch = {
+export const SHORT_LOG_ELECTED: InjectedBug = {
   name: 'short-log-elected',
   replaces: 'raft.grantsVote',
   plant: (rules) => ({

@@ -1,7 +1,7 @@
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd issue 14370. */
-export const SINGLE_NODE_EARLY_ACK: BugSwitch = {
+export const SINGLE_NODE_EARLY_ACK: InjectedBug = {
   name: 'single-node-early-ack',
   replaces: 'member.appliesUnsaved',
   plant: (rules) => ({

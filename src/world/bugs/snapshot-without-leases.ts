@@ -1,7 +1,7 @@
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd issue 12651: leases are missing on one member after its restart. */
-export const SNAPSHOT_WITHOUT_LEASES: BugSwitch = {
+export const SNAPSHOT_WITHOUT_LEASES: InjectedBug = {
   name: 'snapshot-without-leases',
   replaces: 'member.savesLeases',
   plant: (rules) => ({

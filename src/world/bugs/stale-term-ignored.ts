@@ -1,7 +1,7 @@
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd issues 8243 and 8501. */
-export const OLD_TERMS_UNANSWERED: BugSwitch = {
+export const OLD_TERMS_UNANSWERED: InjectedBug = {
   name: 'stale-term-ignored',
   replaces: 'raft.answersOldTerms',
   plant: (rules) => ({

@@ -1,7 +1,7 @@
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: PySyncObj pull request 202. */
-export const TERM_RESET_ON_RESTART: BugSwitch = {
+export const TERM_RESET_ON_RESTART: InjectedBug = {
   name: 'term-reset-on-restart',
   replaces: 'member.recalls',
   plant: (rules) => ({

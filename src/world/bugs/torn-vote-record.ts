@@ -1,7 +1,7 @@
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: hashicorp/raft issue 661: term and vote are stored by two writes. */
-export const TORN_VOTE_RECORD: BugSwitch = {
+export const TORN_VOTE_RECORD: InjectedBug = {
   name: 'torn-vote-record',
   replaces: 'member.mustSync',
   plant: (rules) => ({

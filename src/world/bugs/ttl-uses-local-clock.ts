@@ -1,7 +1,7 @@
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: Reserve of the catalogue: lifetimes belong into the log. */
-export const OWN_CLOCK_EXPIRY: BugSwitch = {
+export const OWN_CLOCK_EXPIRY: InjectedBug = {
   name: 'ttl-uses-local-clock',
   replaces: 'expiry.dueBy',
   plant: (rules) => ({

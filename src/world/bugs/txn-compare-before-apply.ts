@@ -1,10 +1,10 @@
 import type { Mvcc } from '../../etcd/mvcc/mvcc.ts'
 import { COMPARE_RESULT, COMPARE_TARGET, type TxnRequest } from '../../etcd/mvcc/request.ts'
 import { comparesWell } from '../../etcd/mvcc/transaction.ts'
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: Raft paper, section 2: what a request does is decided in the order of the log. */
-export const COMPARED_WHEN_ASKED: BugSwitch = {
+export const COMPARED_WHEN_ASKED: InjectedBug = {
   name: 'txn-compare-before-apply',
   replaces: 'member.logsTransaction',
   plant: (rules) => ({

@@ -1,7 +1,7 @@
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: Raft paper, figure 2; nodedb issue 161. */
-export const VOTE_NOT_PERSISTED: BugSwitch = {
+export const VOTE_NOT_PERSISTED: InjectedBug = {
   name: 'vote-not-persisted',
   replaces: 'member.recalls',
   plant: (rules) => ({

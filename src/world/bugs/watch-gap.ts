@@ -1,7 +1,7 @@
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd issues 15271 and 18089. */
-export const WATCH_GAP: BugSwitch = {
+export const WATCH_GAP: InjectedBug = {
   name: 'watch-gap',
   replaces: 'member.watchesFrom',
   plant: (rules) => ({

@@ -1,7 +1,7 @@
-import type { BugSwitch } from '../runtime/bug-hooks.ts'
+import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd issue 18089. */
-export const WATCH_SKIPS_PAST: BugSwitch = {
+export const WATCH_SKIPS_PAST: InjectedBug = {
   name: 'watch-skips-history',
   replaces: 'member.watchesKeysFrom',
   plant: (rules) => ({

@@ -14,7 +14,7 @@ import type { LinkFault } from '../../sim/network/link-faults.ts'
  * Everything an outsider can do to a world. Hosts are machine names, "discovery" or "operator".
  * Data only: it can be saved, hashed, shrunk and replayed.
  */
-export type Intervention = Fault | Act
+export type Action = Fault | Act
 
 /**
  * What has an end. Faults of one kind overlap: spans and drifts add up, a machine is off or paused as long as

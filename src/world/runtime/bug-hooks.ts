@@ -42,7 +42,7 @@ export const REAL_RULES: WorldRules = {
  * const { violations } = runScenario(story, { bugs: [oneIsEnough] })
  * ```
  */
-export interface BugSwitch {
+export interface InjectedBug {
   readonly name: string
   /** The rule it replaces, as `core.rule`. */
   readonly replaces: string
@@ -51,11 +51,11 @@ export interface BugSwitch {
   /** What goes wrong, in a sentence or two. */
   readonly story: string
   /** Why storms cannot find it; left out where they can. */
-  readonly isCalm?: string
+  readonly fuzzExemption?: string
 }
 
 /** The real rules with some bugs planted, in the order given. */
-export function plantBugs(bugs: readonly BugSwitch[]): WorldRules {
+export function plantBugs(bugs: readonly InjectedBug[]): WorldRules {
   return bugs.reduce((rules, bug) => bug.plant(rules), REAL_RULES)
 }
 
@@ -64,7 +64,7 @@ export function plantBugs(bugs: readonly BugSwitch[]): WorldRules {
  *
  * @throws {SimError} WORLD_UNKNOWN_BUG.
  */
-export function bugNamed(name: string, known: readonly BugSwitch[] = []): BugSwitch {
+export function bugNamed(name: string, known: readonly InjectedBug[] = []): InjectedBug {
   const found = known.find((bug) => bug.name === name)
   if (found !== undefined) return found
   const names = known.map((bug) => bug.name).join(', ')

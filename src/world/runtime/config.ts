@@ -1,8 +1,8 @@
 import type { Micros } from '../../base/time.ts'
-import type { Edition } from '../../base/version.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import type { FetchAnswer } from '../../machine/cloudinit/user-data-source.ts'
 import type { FirewallRule } from '../../sim/network/firewall.ts'
-import type { Intervention } from './action.ts'
+import type { Action } from './action.ts'
 
 /** An inclusive range of whole microseconds from which a delay is drawn. */
 export interface MicrosRange {
@@ -11,24 +11,24 @@ export interface MicrosRange {
 }
 
 /** Everything that exists in a world before its first event, and what will be done to it. */
-export interface Blueprint {
-  readonly edition: Edition
+export interface WorldConfig {
+  readonly edition: EtcdVersion
   /** Any text; never empty. */
   readonly seed: string
   /** Wall-clock time of the start of the run, in microseconds since 1970. */
   readonly startUs: Micros
-  readonly network: NetworkBlueprint
+  readonly network: NetworkConfig
   /** Null when the world has no discovery service. */
-  readonly discovery: DiscoveryBlueprint | null
+  readonly discovery: DiscoveryConfig | null
   /** In the order in which they are declared; the order numbers the hosts. */
-  readonly machines: readonly MachineBlueprint[]
+  readonly machines: readonly MachineConfig[]
   readonly steps: readonly PlannedStep[]
   /** Names of bug switches that are on from the start. */
   readonly bugs: readonly string[]
 }
 
 /** What lies between the hosts, and how fast it is. */
-export interface NetworkBlueprint {
+export interface NetworkConfig {
   /** One way, between two hosts. */
   readonly latency: MicrosRange
   /** One way, between two hosts of different regions. */
@@ -57,7 +57,7 @@ export interface NetworkBlueprint {
 }
 
 /** The discovery service that the machines are told of. */
-export interface DiscoveryBlueprint {
+export interface DiscoveryConfig {
   /** Address of the service's host. */
   readonly ip: string
   /** Names that resolve to it, e.g. "discovery.etcd.io". */
@@ -89,7 +89,7 @@ export type DiscoveryService =
   | { readonly kind: 'registry'; readonly port: number; readonly directory: string }
 
 /** One machine, from the time when it is switched on. */
-export interface MachineBlueprint {
+export interface MachineConfig {
   readonly name: string
   /** 32 lowercase hexadecimal digits: `/etc/machine-id`, and etcd's name. */
   readonly machineId: string
@@ -122,17 +122,17 @@ export interface MachineBlueprint {
    * Datasources besides that of `provider` and `userData`, in the order in which those of one unit are
    * preferred; the only ones where a machine has neither.
    */
-  readonly datasources?: readonly DatasourceBlueprint[]
+  readonly datasources?: readonly DatasourceConfig[]
 }
 
 /** The address at which other machines find a machine: the private one, if that leads to it. */
-export const addressOf = (machine: MachineBlueprint): string =>
+export const addressOf = (machine: MachineConfig): string =>
   machine.privateIpv4 === '' || machine.isTranslated === true
     ? (machine.publicIpv4 ?? '')
     : machine.privateIpv4
 
 /** One datasource, and how it behaves. Times are those of the run: a late one is there at the next boot. */
-export interface DatasourceBlueprint {
+export interface DatasourceConfig {
   /** A name of `DATASOURCES`. */
   readonly provider: string
   readonly userData: string | null
@@ -154,11 +154,11 @@ export interface DatasourceBlueprint {
 /** Something that is done from outside at its time. */
 export interface PlannedStep {
   readonly at: Micros
-  readonly does: Intervention
+  readonly does: Action
 }
 
 /** Delays of a machine room of today; everything a scenario leaves out. */
-export const DEFAULT_NETWORK: NetworkBlueprint = {
+export const DEFAULT_NETWORK: NetworkConfig = {
   latency: { from: 200, to: 1500 },
   betweenRegions: { from: 40_000, to: 45_000 },
   loopback: { from: 20, to: 60 },

@@ -8,7 +8,7 @@ import { Deadlines } from '../../sim/kernel/deadlines.ts'
 import { PROCESS, rankOf, TIMER } from '../../sim/kernel/event-priority.ts'
 import { EventQueue } from '../../sim/kernel/event-queue.ts'
 import { Fingerprint } from '../../sim/kernel/fingerprint.ts'
-import { Chance } from '../../sim/kernel/prng.ts'
+import { Prng } from '../../sim/kernel/prng.ts'
 import type { NetworkInput, NetworkPort } from '../../sim/network/environment.ts'
 import type { NetworkEvent } from '../../sim/network/event.ts'
 import { InFlight } from '../../sim/network/in-flight.ts'
@@ -21,7 +21,7 @@ import {
 } from '../../sim/network/packet.ts'
 import { cloneNetwork, hasUnsureLinks, type Network } from '../../sim/network/state.ts'
 import type { FaultInForce } from './action.ts'
-import type { Blueprint } from './config.ts'
+import type { WorldConfig } from './config.ts'
 import type { WorldEvent } from './event.ts'
 import { dated, type Notes } from './event-template.ts'
 import { buildMachines, buildNetwork } from './hosts.ts'
@@ -60,7 +60,7 @@ export const PROCESS_SERIALS = { start: 0, end: 1, ready: 4 } as const
  * How long a round is: the least time that all timers of an idle cluster divide. 0.4: 50 ms, 0.5 and 1 s;
  * 3.4: 100 ms, 5/3, 4, 5 and 30 s.
  */
-const roundOf = ({ edition }: Blueprint): Micros => seconds(edition === '0.4' ? 1 : 60)
+const roundOf = ({ edition }: WorldConfig): Micros => seconds(edition === '0.4' ? 1 : 60)
 
 /**
  * What comes again and again while nothing changes. Lines and what a command prints are no news either: what
@@ -75,15 +75,15 @@ const RECURRING: ReadonlySet<string> = new Set<WorldEvent['kind'] | 'etcdctl.out
 ])
 
 /** A copy of a world goes on by its chance, unless its blueprint has another seed. */
-function chanceFor(blueprint: Blueprint, from: Core | undefined): Chance {
-  const { seed } = blueprint
-  if (from === undefined) return new Chance(seed)
-  return seed === from.blueprint.seed ? from.chance.clone() : from.chance.reseeded(seed)
+function chanceFor(worldConfig: WorldConfig, from: Core | undefined): Prng {
+  const { seed } = worldConfig
+  if (from === undefined) return new Prng(seed)
+  return seed === from.worldConfig.seed ? from.chance.clone() : from.chance.reseeded(seed)
 }
 
 /** The state of a world and the few things everything in it needs. */
 export class Core implements NetworkPort {
-  readonly blueprint: Blueprint
+  readonly worldConfig: WorldConfig
   readonly sink: WorldSink
   programs: ProgramTable
   now: SimTime = 0
@@ -93,7 +93,7 @@ export class Core implements NetworkPort {
   cause = 0
   queue: EventQueue<Packet | null>
   deadlines: Deadlines<Packet | null>
-  chance: Chance
+  chance: Prng
   fingerprint: Fingerprint
   network: Network
   machines: Machine[]
@@ -125,20 +125,20 @@ export class Core implements NetworkPort {
   private faces = new InFlight<Face>()
   private readonly makeHost: MakeHost
 
-  constructor(blueprint: Blueprint, sink: WorldSink, parts: CoreParts, from?: Core) {
+  constructor(worldConfig: WorldConfig, sink: WorldSink, parts: CoreParts, from?: Core) {
     const { programs, makeHost } = parts
     this.makeHost = makeHost
-    this.blueprint = blueprint
+    this.worldConfig = worldConfig
     this.sink = sink
     this.programs = programs
     this.queue = from?.queue.clone() ?? new EventQueue()
     this.deadlines = from?.deadlines.clone(this.queue) ?? new Deadlines(this.queue, null)
-    this.chance = chanceFor(blueprint, from)
-    this.roundUs = roundOf(blueprint)
+    this.chance = chanceFor(worldConfig, from)
+    this.roundUs = roundOf(worldConfig)
     this.roundEnd = this.roundUs
     this.fingerprint = from?.fingerprint.clone() ?? new Fingerprint()
-    this.network = from ? cloneNetwork(from.network) : buildNetwork(blueprint, this.chance)
-    this.machines = from ? from.machines.map(cloneMachine) : buildMachines(blueprint)
+    this.network = from ? cloneNetwork(from.network) : buildNetwork(worldConfig, this.chance)
+    this.machines = from ? from.machines.map(cloneMachine) : buildMachines(worldConfig)
     this.hostNumbers =
       from?.hostNumbers ?? new Map(this.machines.map(({ name, number }) => [name, number]))
     this.processes = new Map()
@@ -276,7 +276,7 @@ export class Core implements NetworkPort {
     this.tell(host, event)
   }
 
-  emitRoutine(host: number, event: NetworkEvent): void {
+  emitTransient(host: number, event: NetworkEvent): void {
     this.tellRoutine(host, event)
   }
 
@@ -314,7 +314,7 @@ export class Core implements NetworkPort {
     // A date says nothing that the time does not say.
     this.fold(host ?? -1, event)
     const machine = host === null ? undefined : this.machine(host)
-    const wallClock = date && machine ? wallClockAt(machine.clock, at, this.blueprint.startUs) : 0
+    const wallClock = date && machine ? wallClockAt(machine.clock, at, this.worldConfig.startUs) : 0
     const whole = date === undefined ? event : dated(event, date, wallClock)
     this.sink.emit({ seq: this.seq, t: at, machine: machine?.name ?? null, cause, event: whole })
     this.cause = this.seq

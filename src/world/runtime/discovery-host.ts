@@ -1,5 +1,5 @@
 import { PUBLIC_URL_VARIABLE } from '../../etcd/discovery/service-response.ts'
-import type { Intervention } from './action.ts'
+import type { Action } from './action.ts'
 import type { Core } from './core.ts'
 import { type Storage, serviceOf, storagesOf, tokenPlaceOf } from './discovery-storage.ts'
 import { DISCOVERY } from './hosts.ts'
@@ -14,12 +14,12 @@ const STORAGE_OPENS_US = 1_000
  * the public one, the application in front of the first.
  */
 export function startDiscovery(core: Core): void {
-  const storages = storagesOf(core.blueprint)
+  const storages = storagesOf(core.worldConfig)
   for (const storage of storages) connect(core, core.machine(storage.number))
   core.chance.pin('opening-time discovery', [STORAGE_OPENS_US])
   for (const storage of storages) startStorage(core, storage)
   startFront(core)
-  const tokens = core.blueprint.discovery?.tokens ?? []
+  const tokens = core.worldConfig.discovery?.tokens ?? []
   tokens.forEach((token, position) => {
     createToken(core, token, position)
   })
@@ -27,8 +27,8 @@ export function startDiscovery(core: Core): void {
 
 /** What `/new` does for a person: it writes the size of the token, or only makes its directory. */
 function createToken(core: Core, token: string, position: number): void {
-  const { discovery } = core.blueprint
-  const { port, directory, asksAfterUs, patienceUs } = tokenPlaceOf(serviceOf(discovery))
+  const { discovery } = core.worldConfig
+  const { port, directory, asksAfterUs, timeoutUs } = tokenPlaceOf(serviceOf(discovery))
   const size = discovery?.size
   const key = size === undefined ? token : `${token}/_config/size`
   const options = {
@@ -39,7 +39,7 @@ function createToken(core: Core, token: string, position: number): void {
       headers: [['Content-Type', 'application/x-www-form-urlencoded']],
       body: size === undefined ? 'dir=true' : `value=${size}`,
       redirects: 0,
-      timeoutUs: patienceUs,
+      timeoutUs,
     },
   }
   const delayUs = asksAfterUs + position
@@ -54,7 +54,7 @@ function startStorage(core: Core, { number, env, delayUs }: Storage): void {
 }
 
 function startFront(core: Core): void {
-  const { discovery } = core.blueprint
+  const { discovery } = core.worldConfig
   const { kind } = serviceOf(discovery)
   if (kind === 'registry') return
   const url = discovery?.publicUrl
@@ -72,15 +72,15 @@ function startFront(core: Core): void {
 /** Brings the service into a state, from any other one; how its host treats packets is not its affair. */
 export function setDiscovery(
   core: Core,
-  state: Extract<Intervention, { kind: 'discovery' }>['state'],
+  state: Extract<Action, { kind: 'discovery' }>['state'],
 ): void {
-  const { discovery } = core.blueprint
+  const { discovery } = core.worldConfig
   if (discovery === null) return
   for (const name of discovery.names) {
     if (state === 'unknown-host') core.network.names.delete(name)
     else core.network.names.set(name, DISCOVERY)
   }
-  for (const storage of storagesOf(core.blueprint)) {
+  for (const storage of storagesOf(core.worldConfig)) {
     const etcd = [...core.processes.values()].find(
       (process) => process.machine === storage.number && process.program === 'etcd',
     )

@@ -1,4 +1,4 @@
-import type { Blueprint, DiscoveryBlueprint, DiscoveryService } from './config.ts'
+import type { WorldConfig, DiscoveryConfig, DiscoveryService } from './config.ts'
 import { DISCOVERY, FIRST_MACHINE, furtherStorages } from './hosts.ts'
 
 /** A member of the discovery service's own cluster. */
@@ -17,7 +17,7 @@ export interface TokenPlace {
   readonly directory: string
   /** The storage takes requests by then; an etcd 3.4 answers them when it has a leader. */
   readonly asksAfterUs: number
-  readonly patienceUs: number
+  readonly timeoutUs: number
 }
 
 const PORTS_04 = { client: 4001, peer: 7001 } as const
@@ -33,13 +33,13 @@ const ENTRIES_PER_SNAPSHOT = 1_000_000
 const PUBLIC_2014: DiscoveryService = { kind: 'public-2014' }
 
 /** The service of a blueprint; that of 2014 when it names none. */
-export function serviceOf(discovery: DiscoveryBlueprint | null): DiscoveryService {
+export function serviceOf(discovery: DiscoveryConfig | null): DiscoveryService {
   return discovery?.service ?? PUBLIC_2014
 }
 
 /** Where a service keeps its tokens. */
 export function tokenPlaceOf(service: DiscoveryService): TokenPlace {
-  const slow = { asksAfterUs: 500_000, patienceUs: 60_000_000 }
+  const slow = { asksAfterUs: 500_000, timeoutUs: 60_000_000 }
   switch (service.kind) {
     case 'public-2014':
       // The storage has led itself long before anybody asks for a token.
@@ -47,7 +47,7 @@ export function tokenPlaceOf(service: DiscoveryService): TokenPlace {
         port: PORTS_04.client,
         directory: REGISTRY,
         asksAfterUs: 2_000,
-        patienceUs: 1_000_000,
+        timeoutUs: 1_000_000,
       }
     case 'public-2019':
       return { port: PORTS_34.client, directory: REGISTRY, ...slow }
@@ -57,12 +57,12 @@ export function tokenPlaceOf(service: DiscoveryService): TokenPlace {
 }
 
 /** The members of the service's own cluster, the first one first. One alone needs no address. */
-export function storagesOf(blueprint: Blueprint): readonly Storage[] {
-  const service = serviceOf(blueprint.discovery)
+export function storagesOf(worldConfig: WorldConfig): readonly Storage[] {
+  const service = serviceOf(worldConfig.discovery)
   const named = [
-    { name: 'discovery', ip: addressOf(blueprint, service), number: DISCOVERY },
-    ...furtherStorages(blueprint).map(({ name, ip }, position) => {
-      return { name, ip, number: FIRST_MACHINE + blueprint.machines.length + position }
+    { name: 'discovery', ip: addressOf(worldConfig, service), number: DISCOVERY },
+    ...furtherStorages(worldConfig).map(({ name, ip }, position) => {
+      return { name, ip, number: FIRST_MACHINE + worldConfig.machines.length + position }
     }),
   ]
   return service.kind === 'public-2014'
@@ -70,9 +70,9 @@ export function storagesOf(blueprint: Blueprint): readonly Storage[] {
     : named.map((one) => storage34(one, named, tokenPlaceOf(service).port))
 }
 
-function addressOf(blueprint: Blueprint, service: DiscoveryService): string {
-  const isAlone = furtherStorages(blueprint).length === 0 && service.kind !== 'registry'
-  return isAlone ? '127.0.0.1' : (blueprint.discovery?.ip ?? '')
+function addressOf(worldConfig: WorldConfig, service: DiscoveryService): string {
+  const isAlone = furtherStorages(worldConfig).length === 0 && service.kind !== 'registry'
+  return isAlone ? '127.0.0.1' : (worldConfig.discovery?.ip ?? '')
 }
 
 interface Named {

@@ -7,12 +7,12 @@ import type { MachineEvent } from '../../machine/init/event.ts'
 import type { UnitEvent } from '../../machine/systemd/event.ts'
 import type { HostEvent } from '../../sim/host/event.ts'
 import type { NetworkEvent } from '../../sim/network/event.ts'
-import type { Fault, Intervention } from './action.ts'
+import type { Fault, Action } from './action.ts'
 
 /** A step of the outside took effect. */
-export interface InterventionApplied {
+export interface ActionApplied {
   readonly kind: 'action.applied'
-  readonly does: Intervention
+  readonly does: Action
 }
 
 /** A fault has lasted as long as it was to; one that is healed does not tell. */
@@ -33,5 +33,5 @@ export type WorldEvent =
   | EtcdEvent
   | ClientEvent
   | EtcdctlEvent
-  | InterventionApplied
+  | ActionApplied
   | FaultEnded

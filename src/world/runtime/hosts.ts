@@ -1,8 +1,8 @@
-import type { Edition } from '../../base/version.ts'
-import type { Chance } from '../../sim/kernel/prng.ts'
+import type { EtcdVersion } from '../../base/version.ts'
+import type { Prng } from '../../sim/kernel/prng.ts'
 import { type HostPlace, placeHost } from '../../sim/network/dns.ts'
 import { createNetwork, type Network } from '../../sim/network/state.ts'
-import type { Blueprint, DiscoveryBlueprint, MachineBlueprint } from './config.ts'
+import type { WorldConfig, DiscoveryConfig, MachineConfig } from './config.ts'
 import { createMachine, type Machine } from './machines.ts'
 
 /** Host number of the person who makes requests from outside. */
@@ -15,19 +15,19 @@ export const FIRST_MACHINE = 2
 const OPERATOR_ADDRESS = '192.0.2.1'
 
 /** The machines of a blueprint in the order of their host numbers. */
-export function buildMachines(blueprint: Blueprint): Machine[] {
-  const { edition, discovery, machines } = blueprint
-  const service = { blueprint: null, edition: editionOf(discovery) }
+export function buildMachines(worldConfig: WorldConfig): Machine[] {
+  const { edition, discovery, machines } = worldConfig
+  const service = { worldConfig: null, edition: editionOf(discovery) }
   return [
-    { name: 'operator', blueprint: null, edition },
+    { name: 'operator', worldConfig: null, edition },
     { name: 'discovery', ...service },
-    ...machines.map((machine) => ({ name: machine.name, blueprint: machine, edition })),
-    ...furtherStorages(blueprint).map(({ name }) => ({ name, ...service })),
+    ...machines.map((machine) => ({ name: machine.name, worldConfig: machine, edition })),
+    ...furtherStorages(worldConfig).map(({ name }) => ({ name, ...service })),
   ].map((host, number) => createMachine({ number, ...host }))
 }
 
 /** The public service of 2014 keeps its tokens in an etcd 0.4, the others in a 3.4. */
-function editionOf(discovery: DiscoveryBlueprint | null): Edition {
+function editionOf(discovery: DiscoveryConfig | null): EtcdVersion {
   const { kind } = discovery?.service ?? { kind: 'public-2014' }
   return kind === 'public-2014' ? '0.4' : '3.4'
 }
@@ -44,7 +44,7 @@ export interface FurtherStorage {
  */
 export function furtherStorages({
   discovery,
-}: Pick<Blueprint, 'discovery'>): readonly FurtherStorage[] {
+}: Pick<WorldConfig, 'discovery'>): readonly FurtherStorage[] {
   if (discovery === null || discovery.members !== 3) return []
   return [1, 2].map((offset) => ({
     name: `discovery-${offset + 1}`,
@@ -60,8 +60,8 @@ function addressAfter(ip: string, offset: number): string {
 }
 
 /** The network between the hosts of a blueprint. */
-export function buildNetwork(blueprint: Blueprint, chance: Chance): Network {
-  const { discovery, network, machines } = blueprint
+export function buildNetwork(worldConfig: WorldConfig, chance: Prng): Network {
+  const { discovery, network, machines } = worldConfig
   const hosts = [
     { name: 'operator', addresses: [OPERATOR_ADDRESS], names: [] },
     {
@@ -75,7 +75,7 @@ export function buildNetwork(blueprint: Blueprint, chance: Chance): Network {
       names,
       region,
     })),
-    ...furtherStorages(blueprint).map(({ name, ip }) => ({ name, addresses: [ip], names: [] })),
+    ...furtherStorages(worldConfig).map(({ name, ip }) => ({ name, addresses: [ip], names: [] })),
   ]
   const made = createNetwork(hosts, network, chance, network.firewall)
   for (const [position, machine] of machines.entries()) {
@@ -85,7 +85,7 @@ export function buildNetwork(blueprint: Blueprint, chance: Chance): Network {
 }
 
 /** Where the network finds a machine. */
-export function placeOf({ privateIpv4, publicIpv4, isTranslated }: MachineBlueprint): HostPlace {
+export function placeOf({ privateIpv4, publicIpv4, isTranslated }: MachineConfig): HostPlace {
   return {
     addresses: [privateIpv4, publicIpv4 ?? ''].filter((address) => address !== ''),
     privateAddress: privateIpv4 === '' ? null : privateIpv4,

@@ -1,10 +1,10 @@
-import type { Edition } from '../../base/version.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import { StoredDisk } from '../../machine/init/disk.ts'
 import type { ProcessId } from '../../sim/host/program.ts'
 import { type MachineClock, TRUE_CLOCK } from '../../sim/kernel/clock.ts'
 import type { Packet } from '../../sim/network/packet.ts'
 import type { MachineChange } from './action.ts'
-import type { MachineBlueprint } from './config.ts'
+import type { MachineConfig } from './config.ts'
 
 /** What came due while a machine was paused; handled in this order when it goes on. */
 export interface Deferred {
@@ -19,13 +19,13 @@ export interface Machine {
   readonly number: number
   readonly name: string
   /** As it is since its last boot. Null for the operator's and the discovery service's hosts. */
-  blueprint: MachineBlueprint | null
+  worldConfig: MachineConfig | null
   /** What is another on it from its next boot on; null for nothing. */
   change: MachineChange | null
   /** The last copy of its disk, as `disks`; null when there is none. Its content never changes. */
   copy: ReadonlyMap<string, StoredDisk> | null
   /** Which etcd its program "etcd" is. */
-  readonly edition: Edition
+  readonly edition: EtcdVersion
   power: 'off' | 'booting' | 'on'
   paused: boolean
   /** How many times it was powered on. */
@@ -80,14 +80,14 @@ const FIRST_PID = CLOUD_INIT_PID + 1
 export function createMachine({
   number,
   name,
-  blueprint,
+  worldConfig,
   edition,
-}: Pick<Machine, 'number' | 'name' | 'blueprint' | 'edition'>): Machine {
+}: Pick<Machine, 'number' | 'name' | 'worldConfig' | 'edition'>): Machine {
   // Written out: V8 gives objects that begin with a spread no common shape, and each look into one is a search.
   return {
     number,
     name,
-    blueprint,
+    worldConfig,
     edition,
     change: null,
     copy: null,

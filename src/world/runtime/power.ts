@@ -10,7 +10,7 @@ import { arrive } from '../../sim/network/deliver.ts'
 import { placeHost } from '../../sim/network/dns.ts'
 import { hostWentDark } from '../../sim/network/teardown.ts'
 import { keepsOff, keepsStill, repeal } from './actions/active-faults.ts'
-import type { MachineBlueprint } from './config.ts'
+import type { MachineConfig } from './config.ts'
 import type { Core } from './core.ts'
 import { placeOf } from './hosts.ts'
 import { CLOUD_INIT_PID, type Deferred, diskOf, type Machine } from './machines.ts'
@@ -19,27 +19,27 @@ import { sourcesOf } from './user-data-sources.ts'
 
 /** Switches a machine on: after its boot time init reads the user-data. Nothing happens when it is on. */
 export function powerOn(core: Core, machine: Machine): void {
-  if (machine.power !== 'off' || machine.blueprint === null) return
+  if (machine.power !== 'off' || machine.worldConfig === null) return
   repeal(core, (fault) => keepsOff(fault, machine.name))
-  const blueprint = { ...machine.blueprint, ...machine.change }
+  const worldConfig = { ...machine.worldConfig, ...machine.change }
   if (machine.change !== null) {
-    machine.blueprint = blueprint
+    machine.worldConfig = worldConfig
     machine.change = null
   }
-  placeHost(core.network, machine.number, placeOf(blueprint))
+  placeHost(core.network, machine.number, placeOf(worldConfig))
   machine.boot += 1
-  const options = initOptions(core, machine, blueprint)
+  const options = initOptions(core, machine, worldConfig)
   machine.nextPid = CLOUD_INIT_PID + new Set(options.sources.map(({ unit }) => unit)).size
-  if (blueprint.bare) connect(core, machine)
+  if (worldConfig.bare) connect(core, machine)
   const event: MachineEvent = {
     kind: 'machine.powered-on',
     boot: machine.boot,
-    machineId: blueprint.machineId,
+    machineId: worldConfig.machineId,
   }
   core.tell(machine.number, event)
-  if (blueprint.bare) return
+  if (worldConfig.bare) return
   machine.power = 'booting'
-  const { from, to } = core.blueprint.network.bootTime
+  const { from, to } = core.worldConfig.network.bootTime
   const delayUs = core.chance.between(core.chance.stream(`boot-time ${machine.name}`), from, to)
   machine.init = spawnProcess(core, machine, {
     program: 'init',
@@ -51,16 +51,16 @@ export function powerOn(core: Core, machine: Machine): void {
 }
 
 /** What the machine's datasources tell it. */
-function initOptions(core: Core, machine: Machine, blueprint: MachineBlueprint): InitOptions {
-  const sources = sourcesOf(blueprint, { clock: machine.clock, now: core.now })
+function initOptions(core: Core, machine: Machine, worldConfig: MachineConfig): InitOptions {
+  const sources = sourcesOf(worldConfig, { clock: machine.clock, now: core.now })
   const isForIgnition = sources.some(
     ({ userData }) => userData !== null && (isButane(userData) || isIgnitionText(userData)),
   )
-  const setUpBy = core.blueprint.edition === '3.4' && isForIgnition ? 'ignition' : 'cloudinit'
-  const { machineId } = blueprint
+  const setUpBy = core.worldConfig.edition === '3.4' && isForIgnition ? 'ignition' : 'cloudinit'
+  const { machineId } = worldConfig
   const bootId = hashDigits(`boot-id ${machineId} ${machine.boot}`)
   // Without a date a run begins in 2014: whoever uses etcd 2 has a later image all the same.
-  const hasOldFleet = core.blueprint.edition === '0.4'
+  const hasOldFleet = core.worldConfig.edition === '0.4'
   return { env: new Map(), args: [], machineId, bootId, setUpBy, hasOldFleet, sources }
 }
 

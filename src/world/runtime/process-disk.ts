@@ -73,7 +73,7 @@ export class DiskFace implements Disk {
   sync(): WriteId {
     if (this.stored.isSyncing(this.process.id)) return this.stored.last
     const upTo = this.stored.beginSync(this.process.id)
-    const { from, to } = this.core.blueprint.network.syncTime
+    const { from, to } = this.core.worldConfig.network.syncTime
     if (this.syncStream < 0) this.syncStream = this.core.chance.stream(`sync ${this.machine.name}`)
     const takes = this.core.chance.between(this.syncStream, from, to)
     const at = this.core.now + takes + slownessOf(this.core.faults, this.machine)

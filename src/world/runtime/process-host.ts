@@ -60,7 +60,7 @@ export class ProcessHost implements InitSystem {
   }
 
   wallClock(): Micros {
-    return wallClockAt(this.on.clock, this.core.now, this.core.blueprint.startUs)
+    return wallClockAt(this.on.clock, this.core.now, this.core.worldConfig.startUs)
   }
 
   setTimer(timer: string, key: number, delay: Micros): void {
@@ -91,7 +91,7 @@ export class ProcessHost implements InitSystem {
     sendFurther(this.core.network, this.core, exchange, body)
   }
 
-  closeHalf(exchange: ExchangeId): void {
+  closeSend(exchange: ExchangeId): void {
     sendFurther(this.core.network, this.core, exchange, null)
   }
 
@@ -113,9 +113,9 @@ export class ProcessHost implements InitSystem {
   }
 
   hasAddress(ip: string): boolean {
-    const { blueprint } = this.on
-    const isPublic = blueprint !== null && ip !== '' && blueprint.publicIpv4 === ip
-    if (isPublic && blueprint.privateIpv4 !== '' && TRANSLATING.has(blueprint.provider ?? '')) {
+    const { worldConfig } = this.on
+    const isPublic = worldConfig !== null && ip !== '' && worldConfig.publicIpv4 === ip
+    if (isPublic && worldConfig.privateIpv4 !== '' && TRANSLATING.has(worldConfig.provider ?? '')) {
       return false
     }
     const found = resolve(this.core.network, this.on.number, ip)
@@ -169,7 +169,7 @@ export class ProcessHost implements InitSystem {
     this.core.tell(this.on.number, event)
   }
 
-  emitRoutine<E extends DomainEvent>(event: E): void {
+  emitTransient<E extends DomainEvent>(event: E): void {
     this.core.tellRoutine(this.on.number, event)
   }
 

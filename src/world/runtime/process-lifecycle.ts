@@ -44,7 +44,7 @@ export function spawnProcess(core: Core, machine: Machine, spawned: Spawned): Pr
 }
 
 function drawStartTime(core: Core, machine: Machine, program: string): number {
-  const { from, to } = core.blueprint.network.startTime
+  const { from, to } = core.worldConfig.network.startTime
   const key = core.programs.find(program, machine.edition)?.key ?? program
   return core.chance.between(core.chance.stream(`start-time ${key} ${machine.name}`), from, to)
 }

@@ -1,5 +1,5 @@
 import { assert } from '../../base/assert.ts'
-import type { Edition } from '../../base/version.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import { memberCommand } from '../../etcd/client/member.ts'
 import { relay } from '../../etcd/client/raw-request.ts'
 import { curl } from '../../etcd/client/request.ts'
@@ -18,9 +18,9 @@ import type { AnyProgram } from './processes.ts'
 /** Which code a program name runs. */
 export interface ProgramTable {
   /** What a name runs on hosts of an edition; undefined for a name that no simulated program has. */
-  find(name: string, edition: Edition): ProgramRow | undefined
+  find(name: string, edition: EtcdVersion): ProgramRow | undefined
   /** The same, or what stands in for a program that is not simulated. */
-  rowOf(name: string, edition: Edition): ProgramRow
+  rowOf(name: string, edition: EtcdVersion): ProgramRow
 }
 
 /** A program with its timer names numbered from 1, in the order in which it declares them. */
@@ -46,7 +46,7 @@ export function programTable(rules: WorldRules, extra: readonly AnyProgram[]): P
     ...extra,
   ]
   const rows = new Map(programs.map(rowOf).map((row) => [row.key, row] as const))
-  const find = (name: string, edition: Edition) => {
+  const find = (name: string, edition: EtcdVersion) => {
     // Departure: an etcd 3.4 that has the API of etcd 2 plays etcd 2.
     if (name === 'etcd2') return rows.get('etcd-3.4')
     const row = rows.get(`${name}-${edition}`) ?? rows.get(name)

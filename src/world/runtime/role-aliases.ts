@@ -1,11 +1,11 @@
 import type { SimTime } from '../../base/time.ts'
-import type { Intervention } from './action.ts'
+import type { Action } from './action.ts'
 import { addressOf } from './config.ts'
 import type { Core } from './core.ts'
 import { FIRST_MACHINE } from './hosts.ts'
 import { leadingMachine, membersOf } from './view.ts'
 
-type Find = Extract<Intervention, { readonly kind: 'find' }>
+type Find = Extract<Action, { readonly kind: 'find' }>
 
 /** A machine that was looked for in vain. */
 export interface NotFound {
@@ -34,7 +34,7 @@ export class FoundMachines {
   }
 
   /** An intervention in which any machine stands where one is yet to be found: to be checked, not done. */
-  example(core: Core, does: Intervention): Intervention {
+  example(core: Core, does: Action): Action {
     if (does.kind === 'find') this.promised.add(does.name)
     if (this.promised.size === 0) return does
     const any = namedAt(core, FIRST_MACHINE)
@@ -42,7 +42,7 @@ export class FoundMachines {
   }
 
   /** The intervention with the machines that were found; undefined when nobody was: then nothing can be done. */
-  settle(core: Core, does: Intervention): Intervention | undefined {
+  settle(core: Core, does: Action): Action | undefined {
     if (does.kind === 'find') return this.find(core, does)
     if (this.machines.size === 0) return does
     let isVain = false
@@ -64,8 +64,8 @@ export class FoundMachines {
 }
 
 function namedAt(core: Core, number: number): Named {
-  const { name, blueprint } = core.machine(number)
-  return { name, ip: blueprint === null ? '' : addressOf(blueprint) }
+  const { name, worldConfig } = core.machine(number)
+  return { name, ip: worldConfig === null ? '' : addressOf(worldConfig) }
 }
 
 /** Of several followers the first in the order of the machines. */
@@ -83,9 +83,9 @@ const URL_FIELDS: ReadonlySet<string> = new Set(['url', 'endpoint'])
 
 /** The same intervention about other hosts: wherever `find` knows a name, what it gives stands there. */
 export function renameHosts(
-  does: Intervention,
+  does: Action,
   find: (name: string) => Named | undefined,
-): Intervention {
+): Action {
   const renamed = Object.entries(does).map(([field, value]: [string, unknown]) => {
     if (field === 'groups' && 'groups' in does) {
       const groups = does.groups.map((group) => group.map((name) => find(name)?.name ?? name))
@@ -99,7 +99,7 @@ export function renameHosts(
     return [field, URL_FIELDS.has(field) ? renameInUrl(value, find) : value]
   })
   // The same fields with values of the same types.
-  return Object.fromEntries(renamed) as Intervention
+  return Object.fromEntries(renamed) as Action
 }
 
 const renameInUrl = (url: string, find: (name: string) => Named | undefined): string =>

@@ -1,10 +1,10 @@
 import { NEVER, type SimTime } from '../../base/time.ts'
 import { InFlight } from '../../sim/network/in-flight.ts'
-import type { Intervention } from './action.ts'
+import type { Action } from './action.ts'
 
 interface Planned {
   readonly at: SimTime
-  readonly does: Intervention
+  readonly does: Action
 }
 
 /** Steps that are still to come, by their place in the order of planning. */
@@ -18,7 +18,7 @@ export class Plan {
   }
 
   /** Adds a step; gives its place. */
-  add(at: SimTime, does: Intervention): number {
+  add(at: SimTime, does: Action): number {
     const place = this.added
     this.added += 1
     this.waiting.set(place, { at, does })
@@ -26,7 +26,7 @@ export class Plan {
   }
 
   /** Takes a step out that is due. */
-  take(place: number): Intervention | undefined {
+  take(place: number): Action | undefined {
     const planned = this.waiting.get(place)
     this.waiting.delete(place)
     return planned?.does

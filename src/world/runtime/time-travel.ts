@@ -1,6 +1,6 @@
 import { present } from '../../base/assert.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { RunEnd, StepResult } from '../../sim/kernel/run-loop.ts'
+import type { StopReason, StepResult } from '../../sim/kernel/run-loop.ts'
 import type { WorldSink } from './trace-record.ts'
 import type { World } from './world.ts'
 
@@ -26,7 +26,7 @@ interface Checkpoint<S extends ForkableSink> {
 /** Events between checkpoints until their cost has been measured. */
 const USUAL_SPACING = 8192
 const LEAST_SPACING = 256
-const MOST_SPACING = 65_536
+const MAX_SPACING = 65_536
 /** Replays shorter than this say little about what an event costs. */
 const MEASURED_EVENTS = 1024
 /** Beyond this many, every second one of the older half is dropped. */
@@ -135,7 +135,7 @@ export class Stepper<S extends ForkableSink> {
     const worthwhile = keeps.each / events.each
     const wanted = Math.max(affordable, worthwhile)
     let gap = LEAST_SPACING
-    while (gap < MOST_SPACING && gap * 2 <= wanted) gap *= 2
+    while (gap < MAX_SPACING && gap * 2 <= wanted) gap *= 2
     this.gap = gap
   }
 
@@ -162,7 +162,7 @@ export class Stepper<S extends ForkableSink> {
    * Replays a stretch, learns from what it cost, and keeps a checkpoint where one is due. True when
    * the run had an end of its own there.
    */
-  private replay(run: () => RunEnd['kind']): boolean {
+  private replay(run: () => StopReason['kind']): boolean {
     const from = this.world.eventsLived
     const began = this.clock()
     const end = run()

@@ -3,7 +3,7 @@ import type { DomainEvent } from '../../sim/host/event.ts'
 import type { Sink } from '../../sim/kernel/sink.ts'
 
 /** An event with its place in the run. */
-export interface Stamped<E extends DomainEvent = DomainEvent> {
+export interface StampedEvent<E extends DomainEvent = DomainEvent> {
   /** Counted from 1, dense over chronicled events; routine events carry the number of the last one. */
   readonly seq: number
   readonly t: SimTime
@@ -15,11 +15,11 @@ export interface Stamped<E extends DomainEvent = DomainEvent> {
 }
 
 /** What a world writes to. Both take only; `routine` events must never be kept. */
-export interface WorldSink extends Sink<Stamped> {
+export interface WorldSink extends Sink<StampedEvent> {
   /** Takes a chronicled event. */
-  emit(event: Stamped): void
+  emit(event: StampedEvent): void
   /** Takes an event that is for checks only. */
-  routine(event: Stamped): void
+  routine(event: StampedEvent): void
   /**
    * One packet that arrived or was dropped: hosts, `PacketKind` and `PacketFate` as small numbers,
    * and the bytes of its body, 0 for calls between Raft peers.

@@ -19,7 +19,7 @@ import type {
 } from '../../machine/cloudinit/user-data-source.ts'
 import { documentFlaws } from '../../machine/lint/boot-warnings.ts'
 import { type MachineClock, monotonicAt } from '../../sim/kernel/clock.ts'
-import type { DatasourceBlueprint, MachineBlueprint } from './config.ts'
+import type { DatasourceConfig, MachineConfig } from './config.ts'
 
 /** A machine's clock at its power-on. */
 export interface PowerOn {
@@ -31,28 +31,28 @@ export interface PowerOn {
  * What the datasources of a machine will tell it: that of its provider and user-data first, then its
  * further ones. A machine that names further ones only has no other.
  */
-export function sourcesOf(blueprint: MachineBlueprint, at: PowerOn): readonly UserDataSource[] {
-  const further = (blueprint.datasources ?? []).map((source) => sourceOf(blueprint, source, at))
-  const { provider, userData } = blueprint
+export function sourcesOf(worldConfig: MachineConfig, at: PowerOn): readonly UserDataSource[] {
+  const further = (worldConfig.datasources ?? []).map((source) => sourceOf(worldConfig, source, at))
+  const { provider, userData } = worldConfig
   if (further.length > 0 && provider === undefined && userData === null) return further
   const first = { provider: provider ?? DEFAULT_PROVIDER, userData }
-  return [sourceOf(blueprint, first, at), ...further]
+  return [sourceOf(worldConfig, first, at), ...further]
 }
 
 function sourceOf(
-  { privateIpv4, publicIpv4 }: MachineBlueprint,
-  blueprint: Omit<DatasourceBlueprint, 'userDataFile'>,
+  { privateIpv4, publicIpv4 }: MachineConfig,
+  worldConfig: Omit<DatasourceConfig, 'userDataFile'>,
   at: PowerOn,
 ): UserDataSource {
-  const { provider, userData, availableAt = 0, recoversAt = null } = blueprint
+  const { provider, userData, availableAt = 0, recoversAt = null } = worldConfig
   const datasource = present(DATASOURCES.get(provider), 'a machine has a provider that is known')
   const service = METADATA_SERVICES.get(provider)
-  const ownUrl = TAKES_URL.has(provider) ? (blueprint.url ?? DEFAULT_URL) : null
+  const ownUrl = TAKES_URL.has(provider) ? (worldConfig.url ?? DEFAULT_URL) : null
   const recoversAtUs = onClock(recoversAt, at)
   const fetch = (url: string | null, answer: FetchAnswer = 200): Fetch | null =>
     url === null ? null : { url, answer, recoversAtUs, mayBeMissing: service !== undefined }
   return {
-    unit: unitOfProvider(provider, blueprint.path ?? INSTALLED_USER_DATA),
+    unit: unitOfProvider(provider, worldConfig.path ?? INSTALLED_USER_DATA),
     type: datasource.type,
     userData,
     flaws: userData === null ? [] : documentFlaws(datasource.type, userData),
@@ -60,8 +60,8 @@ function sourceOf(
     publicIpv4: datasource.suppliesPublic ? publicIpv4 : null,
     availableFromUs: onClock(availableAt, at),
     availabilityChanges: !NEVER_LATE.has(provider),
-    userDataFetch: fetch(service?.userData ?? ownUrl, blueprint.answers),
-    metaDataFetch: fetch(service?.metaData ?? null, blueprint.metaDataAnswers),
+    userDataFetch: fetch(service?.userData ?? ownUrl, worldConfig.answers),
+    metaDataFetch: fetch(service?.metaData ?? null, worldConfig.metaDataAnswers),
   }
 }
 

@@ -47,7 +47,7 @@ export interface WorldLoad {
 }
 
 /** A running member of a cluster: where it runs, and what it believes. */
-export interface PlacedMember {
+export interface RunningMember {
   readonly machine: string
   /** What runs there as a member: "etcd", or a program of one's own. */
   readonly program: string
@@ -81,13 +81,13 @@ export function loadOf({ queue, deadlines, network, processes, machines }: Core)
 /** See `World.machines`. */
 export function machinesOf(core: Core): readonly MachineView[] {
   return core.machines
-    .filter((machine) => machine.blueprint !== null)
+    .filter((machine) => machine.worldConfig !== null)
     .map((machine) => ({
       name: machine.name,
       power: machine.power,
       paused: machine.paused,
       boot: machine.boot,
-      ip: machine.blueprint === null ? '' : addressOf(machine.blueprint),
+      ip: machine.worldConfig === null ? '' : addressOf(machine.worldConfig),
       programs: runningOn(core, machine.number).map(({ program }) => program),
       exits: [...machine.exits],
       clockOffUs: wallClockAt(machine.clock, core.now, 0) - core.now,
@@ -103,14 +103,14 @@ function cutFrom({ network }: Core, host: number): readonly string[] {
 }
 
 /** See `World.members`. */
-export function membersOf(core: Core): readonly PlacedMember[] {
+export function membersOf(core: Core): readonly RunningMember[] {
   return core.machines
-    .filter((machine) => machine.blueprint !== null)
+    .filter((machine) => machine.worldConfig !== null)
     .flatMap(({ number, name }) => placedOn(core, number).map((one) => ({ machine: name, ...one })))
 }
 
 /** The machine that leads the latest term; null when none leads or two lead it. */
-export function leadingMachine(members: readonly PlacedMember[]): string | null {
+export function leadingMachine(members: readonly RunningMember[]): string | null {
   const leading = members.filter(({ view }) => view.role === 'leader')
   const latest = Math.max(...leading.map(({ view }) => view.term))
   const [first, second] = leading.filter(({ view }) => view.term === latest)
@@ -122,7 +122,7 @@ export function membersOn(core: Core, host: number): readonly MemberView[] {
   return placedOn(core, host).map(({ view }) => view)
 }
 
-function placedOn(core: Core, host: number): readonly Omit<PlacedMember, 'machine'>[] {
+function placedOn(core: Core, host: number): readonly Omit<RunningMember, 'machine'>[] {
   return runningOn(core, host).flatMap((process) => {
     const { program } = core.rowOf(process)
     if (program.inspect === undefined) return []

@@ -3,15 +3,15 @@ import { throwIssue } from '../../base/errors.ts'
 import { NEVER, type SimTime } from '../../base/time.ts'
 import type { MemberView } from '../../sim/host/member-view.ts'
 import { rankOf, STEP, STOP } from '../../sim/kernel/event-priority.ts'
-import { type RunEnd, runLoop, type StepResult } from '../../sim/kernel/run-loop.ts'
+import { type StopReason, runLoop, type StepResult } from '../../sim/kernel/run-loop.ts'
 import type { Endpoint } from '../../sim/network/http.ts'
-import { type DialOutlook, dialOutlook } from '../../sim/network/reachability.ts'
+import { type DialOutlook, reachability } from '../../sim/network/reachability.ts'
 import { MAX_HOSTS } from '../../sim/network/state.ts'
-import type { Intervention } from './action.ts'
+import type { Action } from './action.ts'
 import { intervene } from './actions/registry.ts'
-import { checkIntervention, refuseHost } from './actions/validate.ts'
-import { type BugSwitch, bugNamed, plantBugs } from './bug-hooks.ts'
-import type { Blueprint } from './config.ts'
+import { checkAction, refuseHost } from './actions/validate.ts'
+import { type InjectedBug, bugNamed, plantBugs } from './bug-hooks.ts'
+import type { WorldConfig } from './config.ts'
 import { Core, type MakeHost } from './core.ts'
 import { startDiscovery } from './discovery-host.ts'
 import { handleNext } from './dispatch.ts'
@@ -31,7 +31,7 @@ import {
   membersOf,
   membersOn,
   type OpenPort,
-  type PlacedMember,
+  type RunningMember,
   portsOf,
   type WorldLoad,
 } from './view.ts'
@@ -39,7 +39,7 @@ import {
 /** What a world can run besides the programs and rules of the real software. */
 export interface WorldParts {
   /** The bug switches that blueprint and interventions may name. */
-  readonly bugs?: readonly BugSwitch[]
+  readonly bugs?: readonly InjectedBug[]
   /** Programs that `start` interventions may name. */
   readonly programs?: readonly AnyProgram[]
 }
@@ -59,12 +59,12 @@ export interface WorldLimits {
   readonly isComplete?: boolean
 }
 
-const MOST_EVENTS = 1_000_000_000
+const MAX_EVENTS = 1_000_000_000
 const makeHost: MakeHost = (core, process, row) => new ProcessHost(core, process, row)
 
 /** A simulated world: machines, network and services in virtual time. */
 export class World {
-  readonly blueprint: Blueprint
+  readonly worldConfig: WorldConfig
   private readonly core: Core
   private readonly parts: WorldParts
   private readonly steps: Plan
@@ -74,11 +74,11 @@ export class World {
 
   private constructor(core: Core, parts: WorldParts, from?: World) {
     this.core = core
-    this.blueprint = core.blueprint
+    this.worldConfig = core.worldConfig
     this.parts = parts
     this.steps = new Plan(from?.steps)
     this.found = new FoundMachines(from?.found)
-    this.bugs = new Set(from?.bugs ?? core.blueprint.bugs)
+    this.bugs = new Set(from?.bugs ?? core.worldConfig.bugs)
   }
 
   /**
@@ -86,23 +86,23 @@ export class World {
    *
    * @throws {SimError} WORLD_TOO_MANY_MACHINES, WORLD_UNKNOWN_BUG, PRNG_MISSING_SEED.
    */
-  static create(blueprint: Blueprint, sink: WorldSink, parts: WorldParts = {}): World {
-    checkSize(blueprint)
-    const switches = blueprint.bugs.map((name) => bugNamed(name, parts.bugs))
+  static create(worldConfig: WorldConfig, sink: WorldSink, parts: WorldParts = {}): World {
+    checkSize(worldConfig)
+    const switches = worldConfig.bugs.map((name) => bugNamed(name, parts.bugs))
     const table = programTable(plantBugs(switches), parts.programs ?? [])
-    const core = new Core(blueprint, sink, { programs: table, makeHost })
+    const core = new Core(worldConfig, sink, { programs: table, makeHost })
     const world = new World(core, parts)
     connect(core, core.machine(OPERATOR))
-    if (blueprint.discovery !== null) startDiscovery(core)
+    if (worldConfig.discovery !== null) startDiscovery(core)
     for (const machine of core.machines) {
-      const { blueprint: own } = machine
+      const { worldConfig: own } = machine
       if (own === null) continue
       if (own.bare) connect(core, machine)
       else if (own.bootsAt !== null) {
         world.plan(own.bootsAt, { kind: 'boot', machine: machine.name })
       }
     }
-    for (const step of blueprint.steps) world.plan(step.at, step.does)
+    for (const step of worldConfig.steps) world.plan(step.at, step.does)
     return world
   }
 
@@ -153,9 +153,9 @@ export class World {
    * Runs to a time (all its events included) or until a predicate holds after an event.
    * The answer says how the run ended; running on is always possible.
    */
-  runUntil(until: SimTime | ((world: World) => boolean), limits: WorldLimits = {}): RunEnd {
+  runUntil(until: SimTime | ((world: World) => boolean), limits: WorldLimits = {}): StopReason {
     const from = this.events
-    const mostLived = this.eventsLived + (limits.maxEvents ?? MOST_EVENTS)
+    const mostLived = this.eventsLived + (limits.maxEvents ?? MAX_EVENTS)
     const last = typeof until === 'number' ? until : (limits.by ?? NEVER)
     const mayEnd = typeof until === 'number' ? () => false : limits.mayEnd
     const isLeaping = limits.isComplete !== true && mayEnd !== undefined && Number.isFinite(last)
@@ -172,8 +172,8 @@ export class World {
     }
   }
 
-  private run(until: SimTime | ((world: World) => boolean), limits: WorldLimits): RunEnd {
-    const maxEvents = limits.maxEvents ?? MOST_EVENTS
+  private run(until: SimTime | ((world: World) => boolean), limits: WorldLimits): StopReason {
+    const maxEvents = limits.maxEvents ?? MAX_EVENTS
     const stopAt = typeof until === 'number' ? until : limits.by
     assert(stopAt === undefined || stopAt >= this.now, 'a world runs forwards only')
     const stop =
@@ -197,13 +197,13 @@ export class World {
    *
    * @throws {SimError} when it names what does not exist; nothing is done then.
    */
-  apply(intervention: Intervention): void {
-    checkIntervention(this.core, this.found.example(this.core, intervention))
-    this.act(intervention)
+  apply(action: Action): void {
+    checkAction(this.core, this.found.example(this.core, action))
+    this.act(action)
   }
 
-  private act(intervention: Intervention): void {
-    const does = this.found.settle(this.core, intervention)
+  private act(action: Action): void {
+    const does = this.found.settle(this.core, action)
     if (does === undefined) return
     intervene(this.core, does)
     if (does.kind === 'bug') this.plant(does.name)
@@ -220,11 +220,11 @@ export class World {
    * @returns Its place among all that was planned, for `isPlanned`.
    * @throws {SimError} when it names what does not exist; nothing is planned then.
    */
-  plan(at: SimTime, intervention: Intervention): number {
+  plan(at: SimTime, action: Action): number {
     assert(at >= this.now, 'a step lies in the future')
-    checkIntervention(this.core, this.found.example(this.core, intervention))
-    if (intervention.kind === 'bug') bugNamed(intervention.name, this.parts.bugs)
-    const place = this.steps.add(at, intervention)
+    checkAction(this.core, this.found.example(this.core, action))
+    if (action.kind === 'bug') bugNamed(action.name, this.parts.bugs)
+    const place = this.steps.add(at, action)
     this.core.queue.push(at, rankOf(STEP, 0), place, null, 0)
     return place
   }
@@ -235,14 +235,14 @@ export class World {
   }
 
   /** Hands values out in place of draws of a stream, e.g. "retry-interval m1". */
-  pinChance(stream: string, values: readonly number[]): void {
+  stubRandom(stream: string, values: readonly number[]): void {
     this.core.chance.pin(stream, values)
   }
 
   /** An independent copy that goes on exactly like this one, or by the chance of another seed. */
-  fork(sink: WorldSink, seed = this.blueprint.seed): World {
+  fork(sink: WorldSink, seed = this.worldConfig.seed): World {
     const { programs } = this.core
-    const core = new Core({ ...this.blueprint, seed }, sink, { programs, makeHost }, this.core)
+    const core = new Core({ ...this.worldConfig, seed }, sink, { programs, makeHost }, this.core)
     return new World(core, this.parts, this)
   }
 
@@ -259,7 +259,7 @@ export class World {
   /**
    * Every running member of a cluster (`Program.inspect`), by machine in the blueprint's order, oldest first.
    */
-  members(): readonly PlacedMember[] {
+  members(): readonly RunningMember[] {
     return membersOf(this.core)
   }
 
@@ -268,9 +268,9 @@ export class World {
    *
    * @throws {SimError} WORLD_UNKNOWN_HOST.
    */
-  dialOutlook(from: string, target: Endpoint): DialOutlook {
+  reachability(from: string, target: Endpoint): DialOutlook {
     const number = this.core.hostNumbers.get(from) ?? refuseHost(this.core, from, 'a dial')
-    return dialOutlook(this.core.network, number, target, (host, port) => {
+    return reachability(this.core.network, number, target, (host, port) => {
       const open = this.core.machine(host).listeners.filter((listener) => listener.port === port)
       return open.map(({ address }) => address)
     })
@@ -282,9 +282,9 @@ export class World {
   }
 
   private readonly doStep = (position: number): void => {
-    const intervention = this.steps.take(position)
+    const action = this.steps.take(position)
     // It was checked when it was planned.
-    if (intervention !== undefined) this.act(intervention)
+    if (action !== undefined) this.act(action)
   }
 
   private plant(name: string): void {
@@ -295,7 +295,7 @@ export class World {
 }
 
 /** Beyond, two links would have one number. */
-function checkSize({ machines }: Blueprint): void {
+function checkSize({ machines }: WorldConfig): void {
   const most = MAX_HOSTS - FIRST_MACHINE
   if (machines.length <= most) return
   throwIssue({

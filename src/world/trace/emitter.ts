@@ -1,6 +1,6 @@
 import { EventEmitter } from 'eventemitter3'
 import type { Repetition } from '../../sim/kernel/sink.ts'
-import type { Stamped, WorldSink } from '../runtime/trace-record.ts'
+import type { StampedEvent, WorldSink } from '../runtime/trace-record.ts'
 import type { Recorded, TraceEvent } from './event.ts'
 
 /** What can be listened to: one kind of event, or `*` for all. */
@@ -9,7 +9,7 @@ export type EventKind = TraceEvent['kind'] | '*'
 /** A chronicled event of a kind; of any kind for `*`. */
 export type RecordedOf<K extends EventKind> = K extends '*'
   ? Recorded
-  : Stamped<Extract<TraceEvent, { readonly kind: K }>>
+  : StampedEvent<Extract<TraceEvent, { readonly kind: K }>>
 
 /** Gets a chronicled event. What it returns changes nothing in the run. */
 export type RunListener<K extends EventKind = '*'> = (recorded: RecordedOf<K>) => void
@@ -66,7 +66,7 @@ export class RunEvents implements WorldSink {
   }
 
   /** Tells those who listen for the kind, then those who listen for everything. */
-  emit(event: Stamped): void {
+  emit(event: StampedEvent): void {
     if (this.registrations.size === 0) return
     const args = [event] as RunEventMap[TraceEvent['kind']]
     const { kind } = args[0].event
@@ -75,13 +75,13 @@ export class RunEvents implements WorldSink {
   }
 
   /** The same for repeated events. */
-  repeat(events: Repetition<Stamped>): void {
+  repeat(events: Repetition<StampedEvent>): void {
     if (![...events.kinds].some((kind) => this.wants(kind))) return
     for (let place = 0; place < events.length; place += 1) this.emit(events.at(place))
   }
 
   /** Drops the event: routine events are for checks only. */
-  routine(_event: Stamped): void {}
+  routine(_event: StampedEvent): void {}
 
   /** Drops the packet: packets have no listeners. */
   packet(): void {}

@@ -1,5 +1,5 @@
 import type { WorldEvent } from '../runtime/event.ts'
-import type { Stamped } from '../runtime/trace-record.ts'
+import type { StampedEvent } from '../runtime/trace-record.ts'
 
 /** An invariant no longer holds. */
 export interface CheckViolated {
@@ -15,4 +15,4 @@ export interface CheckViolated {
 export type TraceEvent = WorldEvent | CheckViolated
 
 /** One line of a chronicle. */
-export type Recorded = Stamped<TraceEvent>
+export type Recorded = StampedEvent<TraceEvent>

@@ -1,6 +1,6 @@
 import type { SimTime } from '../../base/time.ts'
 import { emitAll, type Repetition } from '../../sim/kernel/sink.ts'
-import type { Stamped, WorldSink } from '../runtime/trace-record.ts'
+import type { StampedEvent, WorldSink } from '../runtime/trace-record.ts'
 
 /** One sink for a world that writes to several, in the given order. */
 export class FanOut implements WorldSink {
@@ -14,17 +14,17 @@ export class FanOut implements WorldSink {
   }
 
   /** Hands a chronicled event to every sink. */
-  emit(event: Stamped): void {
+  emit(event: StampedEvent): void {
     for (const sink of this.sinks) sink.emit(event)
   }
 
   /** Hands repeated events to every sink, as it takes them. */
-  repeat(events: Repetition<Stamped>): void {
+  repeat(events: Repetition<StampedEvent>): void {
     for (const sink of this.sinks) emitAll(sink, events)
   }
 
   /** Hands a routine event to every sink. */
-  routine(event: Stamped): void {
+  routine(event: StampedEvent): void {
     for (const sink of this.sinks) sink.routine(event)
   }
 

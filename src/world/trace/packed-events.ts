@@ -53,7 +53,7 @@ const FIRST_SHAPE = LAST_LIST + 1
 /** Two bits more, and a number still has at most 53. */
 const LARGEST_WHOLE = 2 ** 50
 /** Of a packed number. */
-const MOST_BYTES = 8
+const MAX_BYTES = 8
 /** Bytes: a thousand events take no more, as a rule. */
 const FIRST_ROOM = 2 ** 15
 
@@ -197,7 +197,7 @@ export class EventPacker {
   }
 
   private addNumber(number: number): void {
-    if (this.length + MOST_BYTES > this.bytes.length) this.grow()
+    if (this.length + MAX_BYTES > this.bytes.length) this.grow()
     const { bytes } = this
     let at = this.length
     let rest = number

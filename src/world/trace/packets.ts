@@ -1,5 +1,5 @@
 import type { SimTime } from '../../base/time.ts'
-import type { Stamped, WorldSink } from '../runtime/trace-record.ts'
+import type { StampedEvent, WorldSink } from '../runtime/trace-record.ts'
 
 /** Packets per column block; blocks are sealed when full and shared by forks. */
 const BLOCK = 4096
@@ -79,10 +79,10 @@ export class Packets implements WorldSink {
   }
 
   /** Drops the event: the chronicle keeps those. */
-  emit(_event: Stamped): void {}
+  emit(_event: StampedEvent): void {}
 
   /** Drops the event: routine events are for checks only. */
-  routine(_event: Stamped): void {}
+  routine(_event: StampedEvent): void {}
 
   /** What a world calls. */
   packet(

@@ -1,7 +1,7 @@
 import { assert } from '../../base/assert.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { emitAll, type Repetition } from '../../sim/kernel/sink.ts'
-import type { Stamped, WorldSink } from '../runtime/trace-record.ts'
+import type { StampedEvent, WorldSink } from '../runtime/trace-record.ts'
 import type { Recorded, TraceEvent } from './event.ts'
 import { EventPacker, EventReader, type PackedEvents } from './packed-events.ts'
 
@@ -22,22 +22,22 @@ const OPEN_PARTS = 8
  * Characters of texts that a chronicle of bounded length keeps: some events hold whole requests. A sixteenth of
  * them makes a part of its own.
  */
-const MOST_TEXT = 2 ** 26
-const TEXT_OF_PART = MOST_TEXT / 16
+const MAX_TEXT = 2 ** 26
+const TEXT_OF_PART = MAX_TEXT / 16
 
 /** Events that follow each other and never change, packed or as the rule by which they repeat themselves. */
 interface Part {
   /** Number of the first. */
   readonly first: number
   readonly length: number
-  readonly events: PackedEvents | Repetition<Stamped>
+  readonly events: PackedEvents | Repetition<StampedEvent>
 }
 
 /**
  * A chronicle for reading: events by their number, in order. An event is made anew when it is read:
  * compare them by value. Whoever begins before `first` is refused with TRACE_NOT_RETAINED.
  */
-export interface ChronicleView extends Iterable<Recorded> {
+export interface Trace extends Iterable<Recorded> {
   /** Number of the last event; 0 before the first. */
   readonly length: number
   /** Number of the oldest event that is kept; 1 when all are. */
@@ -74,7 +74,7 @@ export interface ChronicleView extends Iterable<Recorded> {
  * It keeps the event objects it is handed, and packs them when there are enough: they must not be changed
  * afterwards. Routine events are not kept.
  */
-export class Chronicle implements WorldSink, ChronicleView {
+export class TraceStore implements WorldSink, Trace {
   /** In order, without gaps. */
   private parts: Part[] = []
   /** The events after all parts. */
@@ -108,7 +108,7 @@ export class Chronicle implements WorldSink, ChronicleView {
   }
 
   /** Keeps an event. Its `seq` must be the next one. */
-  emit(event: Stamped): void {
+  emit(event: StampedEvent): void {
     assert(event.seq === this.length + 1, 'chronicled events are numbered densely from 1')
     // The world's sink is typed by the events' common shape; what a world emits is a TraceEvent.
     const recorded = event as Recorded
@@ -119,7 +119,7 @@ export class Chronicle implements WorldSink, ChronicleView {
   }
 
   /** Keeps repeated events by their rule: however many they are, they take no memory. */
-  repeat(events: Repetition<Stamped>): void {
+  repeat(events: Repetition<StampedEvent>): void {
     if (events.length < WORTH_A_PART) {
       emitAll({ emit: (event) => this.emit(event) }, events)
       return
@@ -129,7 +129,7 @@ export class Chronicle implements WorldSink, ChronicleView {
   }
 
   /** Drops the event: routine events are for checks only. */
-  routine(_event: Stamped): void {}
+  routine(_event: StampedEvent): void {}
 
   /** Drops the packet: `Packets` keeps those. */
   packet(): void {}
@@ -165,8 +165,8 @@ export class Chronicle implements WorldSink, ChronicleView {
   }
 
   /** A chronicle that goes on by itself from here; all parts are shared. */
-  fork(): Chronicle {
-    const copy = new Chronicle(this.atLeast)
+  fork(): TraceStore {
+    const copy = new TraceStore(this.atLeast)
     copy.parts = [...this.parts]
     copy.textLength = this.textLength
     copy.recentText = this.recentText
@@ -254,12 +254,12 @@ export class Chronicle implements WorldSink, ChronicleView {
   /** Whether there are events enough without the oldest part. */
   private isSpare(oldest: Part | undefined): oldest is Part {
     if (oldest === undefined || !Number.isFinite(this.atLeast)) return false
-    const isTooMuch = this.textLength > MOST_TEXT
+    const isTooMuch = this.textLength > MAX_TEXT
     return isTooMuch || this.recentFrom - oldest.first - oldest.length >= this.atLeast
   }
 }
 
-const isRepetition = (events: Part['events']): events is Repetition<Stamped> => 'kinds' in events
+const isRepetition = (events: Part['events']): events is Repetition<StampedEvent> => 'kinds' in events
 
 /** Only whole requests and answers are long. */
 function textIn(event: TraceEvent): number {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { causeChain } from '../../../src/analysis/invariants/causal-chain.ts'
 import { Checker } from '../../../src/analysis/invariants/checker.ts'
 import { INVARIANT_NAMES } from '../../../src/analysis/invariants/registry.ts'
-import { Chronicle } from '../../../src/world/trace/trace-store.ts'
+import { TraceStore } from '../../../src/world/trace/trace-store.ts'
 import { runOf } from '../../world/trace/run-builder.ts'
 import { appended, committed, leads } from './raft-events.ts'
 
@@ -61,15 +61,15 @@ test('routine events count as well, and a day of clock entries stays in bounded 
 })
 
 test('a chain of causes leads from the beginning to the event', () => {
-  const chronicle = new Chronicle()
+  const trace = new TraceStore()
   const run = runOf(
     [1, 'm1', { kind: 'machine.paused' }, 0],
     [2, 'm2', { kind: 'machine.paused' }, 0],
     [3, 'm1', { kind: 'machine.resumed' }, 1],
     [4, 'm1', { kind: 'machine.paused' }, 3],
   )
-  for (const recorded of run) chronicle.emit(recorded)
+  for (const recorded of run) trace.emit(recorded)
 
-  expect(causeChain(chronicle, 4).map(({ seq }) => seq)).toEqual([1, 3, 4])
-  expect(causeChain(chronicle, 9)).toEqual([])
+  expect(causeChain(trace, 4).map(({ seq }) => seq)).toEqual([1, 3, 4])
+  expect(causeChain(trace, 9)).toEqual([])
 })

@@ -7,7 +7,7 @@ const founds = (id: string, members: readonly string[], token: string | null = '
   kind: 'cluster.bootstrapped',
   name: id,
   id,
-  lineage: 'c',
+  clusterId: 'c',
   token,
   members,
 })

@@ -6,7 +6,7 @@ import { violationsOf } from './verdict.ts'
 const applied = (name: string, index: number, members: number): Told[2] => ({
   kind: 'membership.applied',
   name,
-  lineage: 'c',
+  clusterId: 'c',
   index,
   members,
 })

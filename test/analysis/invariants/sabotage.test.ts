@@ -5,11 +5,11 @@ import { INVARIANT_NAMES } from '../../../src/analysis/invariants/registry.ts'
 import { seconds } from '../../../src/base/time.ts'
 import { compile } from '../../../src/harness/run/compile.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
-import type { Intervention } from '../../../src/world/runtime/action.ts'
-import type { BugSwitch, WorldRules } from '../../../src/world/runtime/bug-hooks.ts'
+import type { Action } from '../../../src/world/runtime/action.ts'
+import type { InjectedBug, WorldRules } from '../../../src/world/runtime/bug-hooks.ts'
 import { World } from '../../../src/world/runtime/world.ts'
 import { FanOut } from '../../../src/world/trace/fan-out.ts'
-import { Chronicle } from '../../../src/world/trace/trace-store.ts'
+import { TraceStore } from '../../../src/world/trace/trace-store.ts'
 import { TOKEN, USER_DATA } from '../../support/seed-document.ts'
 
 const MACHINES = ['m1', 'm2', 'm3'] as const
@@ -32,17 +32,17 @@ const story = (seed: string) =>
 /** A world whose rules are changed, with what the checks say and what happened in it. */
 class Sabotaged {
   private readonly checker = new Checker()
-  private readonly chronicle = new Chronicle()
+  private readonly trace = new TraceStore()
   private readonly world: World
 
   constructor(plant: (rules: WorldRules) => WorldRules, seed = '1') {
-    const bug: BugSwitch = { name: 'sabotage', replaces: 'one rule', plant, story: 'Breaks it.' }
-    const sink = new FanOut([this.chronicle, this.checker], this.chronicle)
-    const blueprint = { ...compile(story(seed), {}), bugs: [bug.name] }
-    this.world = World.create(blueprint, sink, { bugs: [bug] })
+    const bug: InjectedBug = { name: 'sabotage', replaces: 'one rule', plant, story: 'Breaks it.' }
+    const sink = new FanOut([this.trace, this.checker], this.trace)
+    const worldConfig = { ...compile(story(seed), {}), bugs: [bug.name] }
+    this.world = World.create(worldConfig, sink, { bugs: [bug] })
   }
 
-  at(second: number, ...doings: readonly Intervention[]): this {
+  at(second: number, ...doings: readonly Action[]): this {
     for (const does of doings) this.world.plan(seconds(second), does)
     return this
   }
@@ -56,15 +56,15 @@ class Sabotaged {
   /** The events that a breach names, as machine and kind. */
   causesOf(violation: Violation | undefined): readonly string[] {
     return (violation?.causes ?? []).map((seq) => {
-      const recorded = this.chronicle.at(seq)
+      const recorded = this.trace.at(seq)
       return `${recorded?.machine} ${recorded?.event.kind}`
     })
   }
 }
 
-const apart: Intervention = { kind: 'partition', groups: [['m1'], ['m2'], ['m3'], ['discovery']] }
+const apart: Action = { kind: 'partition', groups: [['m1'], ['m2'], ['m3'], ['discovery']] }
 
-function put(machine: string, value: string): Intervention {
+function put(machine: string, value: string): Action {
   return {
     kind: 'request',
     id: `put ${value}`,

@@ -3,10 +3,10 @@ import { appliedStateAgrees } from '../../../src/analysis/invariants/state-machi
 import { runOf, type Told } from '../../world/trace/run-builder.ts'
 import { violationsOf } from './verdict.ts'
 
-const applied = (name: string, index: number, store: number, lineage = 'c'): Told[2] => ({
+const applied = (name: string, index: number, store: number, clusterId = 'c'): Told[2] => ({
   kind: 'raft.applied',
   name,
-  lineage,
+  clusterId,
   index,
   term: 1,
   digest: 0,

@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest'
-import { checkLinearizability } from '../../../src/analysis/linearizability/v2-checker.ts'
+import { checkV2Linearizability } from '../../../src/analysis/linearizability/v2-checker.ts'
 import type {
   ClientHistory,
   ClientOperation,
   KnownChange,
 } from '../../../src/analysis/linearizability/v2-history.ts'
 import { ms, seconds } from '../../../src/base/time.ts'
-import type { Intervention } from '../../../src/world/runtime/action.ts'
+import type { Action } from '../../../src/world/runtime/action.ts'
 import {
-  type BugSwitch,
+  type InjectedBug,
   REAL_RULES,
   type WorldRules,
 } from '../../../src/world/runtime/bug-hooks.ts'
@@ -101,7 +101,7 @@ test.each<readonly [string, readonly Line[]]>([
 ])('a history is linearizable where %s', (_, lines) => {
   const expected = { kind: 'linearizable', operations: lines.filter((line) => line[3]).length }
 
-  expect(checkLinearizability(historyOf(lines))).toEqual(expected)
+  expect(checkV2Linearizability(historyOf(lines))).toEqual(expected)
 })
 
 test.each<readonly [string, readonly Line[], string]>([
@@ -147,7 +147,7 @@ test.each<readonly [string, readonly Line[], string]>([
     'made change 1, which another made, too',
   ],
 ])('a history is not linearizable where %s', (_, lines, claim) => {
-  expect(checkLinearizability(historyOf(lines))).toMatchObject({
+  expect(checkV2Linearizability(historyOf(lines))).toMatchObject({
     kind: 'violated',
     claim: expect.stringContaining(claim),
   })
@@ -162,8 +162,8 @@ test('what members told of changes settles which writes took effect', () => {
   const seen = [[1, { action: 'set', key: '/a' }]] as const
   const other = [[1, { action: 'set', key: '/b' }]] as const
 
-  expect(checkLinearizability(historyOf(lines, seen)).kind).toBe('linearizable')
-  expect(checkLinearizability(historyOf(lines, other))).toMatchObject({
+  expect(checkV2Linearizability(historyOf(lines, seen)).kind).toBe('linearizable')
+  expect(checkV2Linearizability(historyOf(lines, other))).toMatchObject({
     claim: 'Nobody can have asked for change 1 (set /b).',
   })
 })
@@ -172,18 +172,18 @@ test('too many possible orders are undecided', () => {
   const writes = Array.from({ length: 20 }, (_, n): Line => [0, 0, `PUT /a value=${n}`, null])
   const lines: readonly Line[] = [...writes, [20, 30, READ, got('nobody wrote this', 15, 15)]]
 
-  expect(checkLinearizability(historyOf(lines), { maxSteps: 1000 }).kind).toBe('undecided')
+  expect(checkV2Linearizability(historyOf(lines), { maxSteps: 1000 }).kind).toBe('undecided')
 })
 
 /** The only member that knows of no write is let in again, while the leader is cut off. */
 function changeSides(grantsVote = REAL_RULES.raft.grantsVote) {
   const plant = (rules: WorldRules) => ({ ...rules, raft: { ...rules.raft, grantsVote } })
-  const bug: BugSwitch = { name: 'sabotage', replaces: 'one rule', plant, story: 'Breaks it.' }
+  const bug: InjectedBug = { name: 'sabotage', replaces: 'one rule', plant, story: 'Breaks it.' }
   const cluster = SmallCluster.found('4', MACHINES, { bugs: [bug] })
   const leader = cluster.world.members()[0]?.view.leader
   const [one = 'm1', two = 'm2'] = MACHINES.filter((machine) => machine !== leader)
   const led = MACHINES.find((machine) => machine === leader) ?? 'm3'
-  const apart = (machine: string): Intervention => {
+  const apart = (machine: string): Action => {
     return { kind: 'partition', groups: [[machine], MACHINES.filter((other) => other !== machine)] }
   }
   cluster.do(apart(two))
@@ -193,7 +193,7 @@ function changeSides(grantsVote = REAL_RULES.raft.grantsVote) {
   cluster.do(apart(led))
   cluster.wait(seconds(5))
   cluster.ask(one, { method: 'GET', path: '/v2/keys/a?quorum=true', body: '' })
-  return checkLinearizability(cluster.history)
+  return checkV2Linearizability(cluster.history)
 }
 
 describe('a cluster that changes its leader', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { checkLinearizability, clientHistory, Simulation, seconds } from '../../../src/index.ts'
+import { checkV2Linearizability, clientHistory, Simulation, seconds } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
 
 test.each(['new-cluster', 'new-cluster-v2-discovery'])(
@@ -8,12 +8,12 @@ test.each(['new-cluster', 'new-cluster-v2-discovery'])(
     const run = Simulation.start(loadScenario(`scenarios/${name}.yaml`))
     run.runUntil(seconds(45))
 
-    const history = clientHistory(run.chronicle)
+    const history = clientHistory(run.trace)
 
     expect(history.operations.map(({ id }) => id)).toEqual(
       expect.arrayContaining(['write', 'read']),
     )
     expect(history.operations.some(({ url }) => url.includes('/_etcd/registry/'))).toBe(false)
-    expect(checkLinearizability(history)).toMatchObject({ kind: 'linearizable' })
+    expect(checkV2Linearizability(history)).toMatchObject({ kind: 'linearizable' })
   },
 )

@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest'
-import { checkKeysLinearizability } from '../../../src/analysis/linearizability/v3-checker.ts'
+import { checkV3Linearizability } from '../../../src/analysis/linearizability/v3-checker.ts'
 import { stormOf } from '../../../src/harness/fuzz/generate.ts'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { loadScenario, runScenario } from '../../../src/node.ts'
 import type { Recorded } from '../../../src/world/trace/event.ts'
 
-const chronicleOf = (name: string): readonly Recorded[] => [
-  ...runScenario(loadScenario(`scenarios/${name}.yaml`)).chronicle,
+const traceOf = (name: string): readonly Recorded[] => [
+  ...runScenario(loadScenario(`scenarios/${name}.yaml`)).trace,
 ]
 
 /** The same history with other words in requests or answers. */
-const retold = (chronicle: readonly Recorded[], from: string, to: string): readonly Recorded[] =>
-  chronicle.map((recorded) => {
+const retold = (trace: readonly Recorded[], from: string, to: string): readonly Recorded[] =>
+  trace.map((recorded) => {
     const { event } = recorded
     if (event.kind !== 'http.requested' && event.kind !== 'http.responded') return recorded
     return { ...recorded, event: { ...event, body: event.body.replace(from, to) } }
@@ -24,13 +24,13 @@ test.each([
   ['lease-lives-twice', 2],
   ['paused-lock-holder', 6],
 ])('one store could have answered all clients of %s', (name, operations) => {
-  expect(checkKeysLinearizability(chronicleOf(name))).toEqual({ kind: 'linearizable', operations })
+  expect(checkV3Linearizability(traceOf(name))).toEqual({ kind: 'linearizable', operations })
 })
 
 test('an old value is a violation where the client has not allowed it', () => {
-  const strict = retold(chronicleOf('stale-read'), '"serializable":true', '"serializable":false')
+  const strict = retold(traceOf('stale-read'), '"serializable":true', '"serializable":false')
 
-  expect(checkKeysLinearizability(strict)).toEqual({
+  expect(checkV3Linearizability(strict)).toEqual({
     kind: 'violated',
     claim: expect.stringMatching(
       /^client's range at 25\S* s took effect at revision 2, before shop's put/,
@@ -42,12 +42,12 @@ test('an old value is a violation where the client has not allowed it', () => {
 test('a value that was never there is a violation', () => {
   // "8" becomes "9" in base64.
   const wrong = retold(
-    chronicleOf('two-counters'),
+    traceOf('two-counters'),
     '"value":"OA=="}],"count"',
     '"value":"OQ=="}],"count"',
   )
 
-  expect(checkKeysLinearizability(wrong)).toMatchObject({ kind: 'violated' })
+  expect(checkV3Linearizability(wrong)).toMatchObject({ kind: 'violated' })
 })
 
 test('writes without an answer are found in what members hold', () => {
@@ -57,7 +57,7 @@ test('writes without an answer are found in what members hold', () => {
   run.runUntil(story.endsAt)
 
   const members = run.members()
-  expect(checkKeysLinearizability(run.chronicle, { members })).toMatchObject({
+  expect(checkV3Linearizability(run.trace, { members })).toMatchObject({
     kind: 'linearizable',
   })
 })

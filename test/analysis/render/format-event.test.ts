@@ -1,10 +1,10 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { DIFFERENCES, explainSteps } from '../../../src/analysis/render/doc-discrepancies.ts'
-import { sayIntervention } from '../../../src/analysis/render/format-action.ts'
+import { formatAction } from '../../../src/analysis/render/format-action.ts'
 import { describe } from '../../../src/analysis/render/format-event.ts'
 import { markOf } from '../../../src/analysis/render/lane-marker.ts'
-import { sayMoment, saySpan } from '../../../src/base/text/format-time.ts'
+import { formatTime, formatElapsed } from '../../../src/base/text/format-time.ts'
 import { days, seconds } from '../../../src/base/time.ts'
 import { anyRun } from '../../world/trace/arbitrary-event.ts'
 import { runOf } from '../../world/trace/run-builder.ts'
@@ -48,7 +48,7 @@ test.each([
   const [skewed] = runOf([1, 'm1', event])
 
   expect(skewed === undefined ? '' : describe(skewed)).toBe(`m1: ${said}`)
-  expect(sayIntervention({ ...event, kind: 'skew', machine: 'm1' })).toBe(
+  expect(formatAction({ ...event, kind: 'skew', machine: 'm1' })).toBe(
     `clock of m1 ${said.slice('clock '.length)}`,
   )
   expect(markOf(event)?.label[0]).toBe(label)
@@ -56,11 +56,11 @@ test.each([
 
 test('times are relative and spans short', () => {
   expect([
-    sayMoment(1_204_999, seconds(10)),
-    sayMoment(1_204_999, days(8)),
-    sayMoment(days(7) + seconds(61), days(8)),
+    formatTime(1_204_999, seconds(10)),
+    formatTime(1_204_999, days(8)),
+    formatTime(days(7) + seconds(61), days(8)),
   ]).toEqual(['1.204s', '00:00:01.204', '7d 00:01:01.000'])
-  expect([250, 4500, -5_000_000, days(7), Number.POSITIVE_INFINITY].map(saySpan)).toEqual([
+  expect([250, 4500, -5_000_000, days(7), Number.POSITIVE_INFINITY].map(formatElapsed)).toEqual([
     '250us',
     '4.5ms',
     '-5s',

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { renderMermaid } from '../../../src/analysis/render/mermaid.ts'
+import { formatMermaid } from '../../../src/analysis/render/mermaid.ts'
 import type { WalkRow } from '../../../src/analysis/render/walk/row.ts'
 import { runScenario } from '../../../src/harness/run/run.ts'
-import { mermaidOf } from '../../../src/harness/run/view/mermaid.ts'
+import { renderMermaid } from '../../../src/harness/run/view/mermaid.ts'
 import { loadScenario } from '../../../src/node.ts'
 
 /** Every line that Mermaid's grammar of sequence diagrams takes, as far as it is used. */
@@ -25,7 +25,7 @@ const arrow = (text: string, isBroken = false): WalkRow => ({
 test('what means something to Mermaid is escaped, and strangers get a lifeline', () => {
   const rows = [arrow('a; b # c\n%%{x}%% "<wrap: end>"'), arrow('gone', true)]
 
-  expect(renderMermaid(rows, { hosts: HOSTS, longest: 0 })).toMatchInlineSnapshot(`
+  expect(formatMermaid(rows, { hosts: HOSTS, longest: 0 })).toMatchInlineSnapshot(`
     [
       "sequenceDiagram",
       "  participant p0 as m1 10.10.10.1",
@@ -38,14 +38,14 @@ test('what means something to Mermaid is escaped, and strangers get a lifeline',
 
 test('a long run is cut, and says so', () => {
   const rows = Array.from({ length: 250 }, () => arrow('x'))
-  const lines = renderMermaid(rows, { hosts: HOSTS, longest: 0 })
+  const lines = formatMermaid(rows, { hosts: HOSTS, longest: 0 })
 
   expect(lines).toHaveLength(1 + 2 + 200 + 1)
   expect(lines.at(-1)).toBe('  Note over p0,p1: ... and 50 more: choose a part by --from and --to')
 })
 
 test.each(['leader-partition', 'stale-token', 'invalid-cloud-config'])('%s', (name) => {
-  const lines = mermaidOf(runScenario(loadScenario(`scenarios/${name}.yaml`)), {})
+  const lines = renderMermaid(runScenario(loadScenario(`scenarios/${name}.yaml`)), {})
 
   expect(lines.filter((line) => !LINE.test(line))).toEqual([])
 })
@@ -53,7 +53,7 @@ test.each(['leader-partition', 'stale-token', 'invalid-cloud-config'])('%s', (na
 test('what a cut loses is crossed', () => {
   const run = runScenario(loadScenario('scenarios/leader-partition.yaml'))
 
-  expect(mermaidOf(run, {}).filter((line) => line.includes('-x'))).toMatchInlineSnapshot(`
+  expect(renderMermaid(run, {}).filter((line) => line.includes('-x'))).toMatchInlineSnapshot(`
     [
       "  p1-xp2: 20.035s lost (cut)",
       "  p1-xp3: 20.036s lost (cut)",

@@ -67,7 +67,7 @@ function join(machine: string, at: number, exchange: ExchangeId): readonly Told[
   const follows = {
     kind: 'raft.became-follower',
     name: machine,
-    lineage: '',
+    clusterId: '',
     term: 0,
     from: 'x',
   } as const
@@ -98,8 +98,8 @@ function boot(machine: string, at: number, process: number): readonly Told[] {
 export const TIMELINE = runOf(
   ...boot('m1', 0, 1),
   ...discovery('m1', ms(1204), 1),
-  [ms(1206), 'm1', { kind: 'cluster.created', name: 'm1', lineage: 'm1@1206000', token: TOKEN }],
-  [ms(1206), 'm1', { kind: 'raft.became-leader', name: 'm1', lineage: 'm1@1206000', term: 0 }],
+  [ms(1206), 'm1', { kind: 'cluster.created', name: 'm1', clusterId: 'm1@1206000', token: TOKEN }],
+  [ms(1206), 'm1', { kind: 'raft.became-leader', name: 'm1', clusterId: 'm1@1206000', term: 0 }],
   ...boot('m2', ms(4000), 2),
   ...discovery('m2', ms(5210), 2),
   ...join('m2', ms(5214), 25),

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { sayNames } from '../../../src/base/text/name-list.ts'
+import { formatNameList } from '../../../src/base/text/name-list.ts'
 
 test.each([
   [[], ''],
@@ -10,5 +10,5 @@ test.each([
   [['web', 'm2', 'db2', 'm1', 'm3'], 'db2, m1 to m3 and web'],
   [['m01', 'm02', 'm03'], 'm01 to m03'],
 ])('%j are said as "%s"', (names, said) => {
-  expect(sayNames(names)).toBe(said)
+  expect(formatNameList(names)).toBe(said)
 })

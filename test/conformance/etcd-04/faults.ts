@@ -1,6 +1,6 @@
 import { ms } from '../../../src/base/time.ts'
 import type { Method } from '../../../src/sim/network/http.ts'
-import type { Intervention } from '../../../src/world/runtime/action.ts'
+import type { Action } from '../../../src/world/runtime/action.ts'
 import type { PlannedStep } from '../../../src/world/runtime/config.ts'
 import type { EnvironmentEntry, Recording } from './recording.ts'
 import { cutBegins, healBegins } from './rules.ts'
@@ -34,7 +34,7 @@ function timeOf(entry: EnvironmentEntry): number {
   }
 }
 
-function stepsFor(recording: Recording, entry: EnvironmentEntry): readonly Intervention[] {
+function stepsFor(recording: Recording, entry: EnvironmentEntry): readonly Action[] {
   switch (entry.kind) {
     case 'disk':
       return []
@@ -57,7 +57,7 @@ function stepsFor(recording: Recording, entry: EnvironmentEntry): readonly Inter
 }
 
 /** The service itself, a name of it, or another address that URLs lead to. */
-function discoverySteps(recording: Recording, entry: Of<'discovery'>): readonly Intervention[] {
+function discoverySteps(recording: Recording, entry: Of<'discovery'>): readonly Action[] {
   const { host, state } = entry
   const isService =
     host === undefined ||
@@ -72,7 +72,7 @@ function discoverySteps(recording: Recording, entry: Of<'discovery'>): readonly 
   throw new Error(`a second discovery service (${host}) cannot be ${state}`)
 }
 
-function tamper(recording: Recording, entry: Of<'lose-reply' | 'delay-reply'>): Intervention {
+function tamper(recording: Recording, entry: Of<'lose-reply' | 'delay-reply'>): Action {
   const token = recording.topology.discovery?.token ?? '<token>'
   const path = entry.path
     .replaceAll('<token>', token)
@@ -96,13 +96,13 @@ function tamper(recording: Recording, entry: Of<'lose-reply' | 'delay-reply'>): 
 /** Name of the fault that is a recorded partition. */
 const PARTITION = 'partition'
 
-function partition(recording: Recording, { sides }: Of<'partition'>): Intervention {
+function partition(recording: Recording, { sides }: Of<'partition'>): Action {
   const groups = sides.map((side) => side.map((id) => hostName(recording, id)))
   return { kind: 'partition', groups, id: PARTITION }
 }
 
 /** A path that drops dials from now on, or takes them again: then the faults end that dropped them. */
-function path(recording: Recording, entry: Of<'path'>): readonly Intervention[] {
+function path(recording: Recording, entry: Of<'path'>): readonly Action[] {
   if (entry.state !== 'dropped') {
     const lifted = recording.environment.filter(
       (other) => other.kind === 'path' && other.state === 'dropped' && isLifted(other, entry),

@@ -2,12 +2,12 @@ import { parseRfc3339 } from '../../../src/base/date.ts'
 import { ms, seconds } from '../../../src/base/time.ts'
 import { type DiscoveryFront, discoveryFront } from '../../../src/etcd/discovery/service-2014.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
-import { type Blueprint, DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
+import { type WorldConfig, DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
 import { erase } from '../../../src/world/runtime/programs.ts'
 import { World } from '../../../src/world/runtime/world.ts'
 import { CarriedDisks } from './carried-disks.ts'
 import { RecordedListings } from './listing-order.ts'
-import { RecordedChance } from './recorded-draws.ts'
+import { RecordedDraws } from './recorded-draws.ts'
 import type { BootRandom, Recording } from './recording.ts'
 import { TYPICAL_START_MS } from './rules.ts'
 import { Gatherer } from './simulated.ts'
@@ -23,27 +23,27 @@ export interface Played {
   readonly endMs: number
 }
 
-const MOST_EVENTS = 50_000_000
+const MAX_EVENTS = 50_000_000
 
 /** Plays a recording in a world of its own, to its end. */
 export function playRecording(recording: Recording): Played {
   const watch = {
     recording,
-    chance: new RecordedChance(recording),
+    chance: new RecordedDraws(recording),
     listings: new RecordedListings(recording),
     disks: new CarriedDisks(recording),
     traffic: new Traffic(),
   }
   const run = new Gatherer((from, to, path) => watch.listings.noteRequest(from, to, path))
   const programs = [erase(watchedEtcd(watch)), erase(frontAt(discoveryPorts(recording)))]
-  const world = World.create(blueprintOf(recording), run, { programs })
+  const world = World.create(toWorldConfig(recording), run, { programs })
   for (const machine of Object.keys(recording.topology.machines)) {
-    world.pinChance(`start-time etcd ${machine}`, startTimes(recording, machine))
+    world.stubRandom(`start-time etcd ${machine}`, startTimes(recording, machine))
   }
   const tokens = tokenDraws(recording)
-  if (tokens.length > 0) world.pinChance('token discovery', tokens)
+  if (tokens.length > 0) world.stubRandom('token discovery', tokens)
   const end = endOf(recording)
-  world.runUntil(end, { maxEvents: MOST_EVENTS })
+  world.runUntil(end, { maxEvents: MAX_EVENTS })
   return { run, traffic: watch.traffic, endMs: end / 1000 }
 }
 
@@ -101,7 +101,7 @@ function tokenDraws(recording: Recording): readonly number[] {
     )
 }
 
-function blueprintOf(recording: Recording): Blueprint {
+function toWorldConfig(recording: Recording): WorldConfig {
   return {
     edition: '0.4',
     seed: recording.scenario,

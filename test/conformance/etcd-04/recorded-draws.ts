@@ -14,7 +14,7 @@ export interface AskedDraw {
 }
 
 /** R1, R2: what chance decided in a recorded run, for draws that no count of draws can name. */
-export class RecordedChance {
+export class RecordedDraws {
   private readonly recording: Recording
   private readonly boots: ReadonlyMap<string, BootRandom>
 

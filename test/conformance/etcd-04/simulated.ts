@@ -1,5 +1,5 @@
 import type { Headers } from '../../../src/sim/network/http.ts'
-import type { Stamped, WorldSink } from '../../../src/world/runtime/trace-record.ts'
+import type { StampedEvent, WorldSink } from '../../../src/world/runtime/trace-record.ts'
 import type { TraceEvent } from '../../../src/world/trace/event.ts'
 
 /** One exchange of a simulated run. */
@@ -58,7 +58,7 @@ export class Gatherer implements WorldSink {
     this.onRequest = onRequest
   }
 
-  emit(stamped: Stamped): void {
+  emit(stamped: StampedEvent): void {
     const event = stamped.event as TraceEvent
     const machine = stamped.machine ?? ''
     switch (event.kind) {
@@ -107,7 +107,7 @@ export class Gatherer implements WorldSink {
     }
   }
 
-  routine(stamped: Stamped): void {
+  routine(stamped: StampedEvent): void {
     const event = stamped.event as TraceEvent
     if (event.kind !== 'http.failed') return
     this.failures.push({ at: stamped.t, from: stamped.machine ?? '', ...event })

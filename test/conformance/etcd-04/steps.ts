@@ -1,6 +1,6 @@
 import { ms } from '../../../src/base/time.ts'
 import type { Method } from '../../../src/sim/network/http.ts'
-import type { Intervention } from '../../../src/world/runtime/action.ts'
+import type { Action } from '../../../src/world/runtime/action.ts'
 import type { PlannedStep } from '../../../src/world/runtime/config.ts'
 import { faultSteps } from './faults.ts'
 import { startUpOf } from './recorded-facts.ts'
@@ -80,7 +80,7 @@ function seriesSteps(recording: Recording, series: SeriesOperation): readonly Pl
   const { t_ms: beginMs, until_ms: untilMs, count, firstI } = series
   return Array.from({ length: count }, (_, position) => {
     const at = Math.round(ms(beginMs + ((untilMs - beginMs) * position) / count))
-    const does: Intervention = {
+    const does: Action = {
       kind: 'request',
       id: seriesId(series, position),
       via: hostName(recording, series.from),

@@ -1,4 +1,4 @@
-import type { DiscoveryBlueprint, MachineBlueprint } from '../../../src/world/runtime/config.ts'
+import type { DiscoveryConfig, MachineConfig } from '../../../src/world/runtime/config.ts'
 import type { EnvironmentEntry, Recording, StartOperation } from './recording.ts'
 
 const ADDRESS = /^\d{1,3}(\.\d{1,3}){3}$/
@@ -52,7 +52,7 @@ export function hostName(recording: Recording, idOrIp: string): string {
 }
 
 /** All machines of a recording, bare: their programs come from its `start` operations. */
-export function machinesOf(recording: Recording): readonly MachineBlueprint[] {
+export function machinesOf(recording: Recording): readonly MachineConfig[] {
   const real = Object.entries(recording.topology.machines).map(([id, { name, ip }]) =>
     bareMachine(id, /^[0-9a-f]{32}$/.test(name) ? name : '0'.repeat(32), ip),
   )
@@ -61,7 +61,7 @@ export function machinesOf(recording: Recording): readonly MachineBlueprint[] {
 }
 
 /** The discovery service under its address and the names that URLs give it; null without one. */
-export function discoveryOf(recording: Recording): DiscoveryBlueprint | null {
+export function discoveryOf(recording: Recording): DiscoveryConfig | null {
   const { discovery } = recording.topology
   if (discovery === undefined) return null
   const host = hostOf(discovery.url ?? '')
@@ -91,7 +91,7 @@ function portOf(url: string): number {
   return url.startsWith('https:') ? 443 : 80
 }
 
-function bareMachine(name: string, machineId: string, privateIpv4: string): MachineBlueprint {
+function bareMachine(name: string, machineId: string, privateIpv4: string): MachineConfig {
   return {
     name,
     machineId,

@@ -9,7 +9,7 @@ import type { System } from '../../../src/sim/host/system.ts'
 import { REAL_RULES } from '../../../src/world/runtime/bug-hooks.ts'
 import type { CarriedDisks } from './carried-disks.ts'
 import { listingDraws, type RecordedListings } from './listing-order.ts'
-import type { AskedDraw, RecordedChance } from './recorded-draws.ts'
+import type { AskedDraw, RecordedDraws } from './recorded-draws.ts'
 import type { Recording } from './recording.ts'
 import { hostName } from './topology.ts'
 import type { Traffic } from './traffic.ts'
@@ -17,7 +17,7 @@ import type { Traffic } from './traffic.ts'
 /** What the driver knows of a recording and gathers of its simulation. */
 export interface Watch {
   readonly recording: Recording
-  readonly chance: RecordedChance
+  readonly chance: RecordedDraws
   readonly listings: RecordedListings
   readonly disks: CarriedDisks
   readonly traffic: Traffic

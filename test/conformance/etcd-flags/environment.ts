@@ -1,5 +1,5 @@
 import { seconds } from '../../../src/base/time.ts'
-import type { Intervention } from '../../../src/world/runtime/action.ts'
+import type { Action } from '../../../src/world/runtime/action.ts'
 import type { PlannedStep } from '../../../src/world/runtime/config.ts'
 import type { Vector } from './vector.ts'
 
@@ -106,7 +106,7 @@ function discoveryOf(argv: readonly string[]): string {
   return argv.find((word) => /^--?discovery=/.test(word)) ?? ''
 }
 
-function put(id: string, path: string, value: string): Intervention {
+function put(id: string, path: string, value: string): Action {
   return {
     kind: 'request',
     id,
@@ -126,4 +126,4 @@ interface Start {
   readonly env: Readonly<Record<string, string>>
 }
 
-const start = (options: Start): Intervention => ({ kind: 'start', machine: MACHINE, ...options })
+const start = (options: Start): Action => ({ kind: 'start', machine: MACHINE, ...options })

@@ -1,9 +1,9 @@
 import { seconds } from '../../../src/base/time.ts'
 import { createEtcd34 } from '../../../src/etcd/server/program.ts'
 import { REAL_RULES } from '../../../src/world/runtime/bug-hooks.ts'
-import { type Blueprint, DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
+import { type WorldConfig, DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
 import { erase } from '../../../src/world/runtime/programs.ts'
-import type { Stamped, WorldSink } from '../../../src/world/runtime/trace-record.ts'
+import type { StampedEvent, WorldSink } from '../../../src/world/runtime/trace-record.ts'
 import { World } from '../../../src/world/runtime/world.ts'
 import type { TraceEvent } from '../../../src/world/trace/event.ts'
 import type { Run } from './compare-run.ts'
@@ -30,7 +30,7 @@ export function runEtcd34(vector: Vector): Run {
     ...real,
     start: (system, options) => real.start(system, { ...options, files }),
   }
-  const world = World.create(blueprintOf(vector), printed, {
+  const world = World.create(toWorldConfig(vector), printed, {
     programs: [erase(member), erase({ ...real, ...REGISTRY })],
   })
   world.runUntil(STARTS_AT + RECORDED_US, { maxEvents: 1_000_000 })
@@ -45,7 +45,7 @@ class Printed implements WorldSink, Run {
   readonly lines: string[] = []
   exitCode: number | null = null
 
-  emit(stamped: Stamped): void {
+  emit(stamped: StampedEvent): void {
     if (stamped.t < STARTS_AT) return
     const event = stamped.event as TraceEvent
     if (event.kind === 'journal.line' && event.source === MEMBER_SOURCE) {
@@ -61,7 +61,7 @@ class Printed implements WorldSink, Run {
   packet(): void {}
 }
 
-function blueprintOf(vector: Vector): Blueprint {
+function toWorldConfig(vector: Vector): WorldConfig {
   return {
     edition: '3.4',
     seed: vector.name,

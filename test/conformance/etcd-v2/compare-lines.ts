@@ -12,7 +12,7 @@ import {
   LINE_TOLERANCE_MS,
   LOST_BEFORE_KILL_MS,
   linePart,
-  MOST_UNTIMELY_MS,
+  MAX_UNTIMELY_MS,
   normalLine,
   SILENCE_TOLERANCE_MS,
   tellsOfSilence,
@@ -214,7 +214,7 @@ function* compareTurns(
   sim: readonly Line[],
   machine: string,
 ): Generator<string> {
-  for (const { text, simulatedMs, recordedMs } of untimely(real, sim, MOST_UNTIMELY_MS)) {
+  for (const { text, simulatedMs, recordedMs } of untimely(real, sim, MAX_UNTIMELY_MS)) {
     const at = `at ${Math.round(simulatedMs)} ms, recorded at ${Math.round(recordedMs)} ms`
     yield `${machine} "${text}": ${at}`
   }

@@ -1,4 +1,4 @@
-import type { Intervention } from '../../../src/world/runtime/action.ts'
+import type { Action } from '../../../src/world/runtime/action.ts'
 import type { PlannedStep } from '../../../src/world/runtime/config.ts'
 import { filterName, type Guess } from './guess.ts'
 import type { EnvironmentEntry, Recording } from './recording.ts'
@@ -73,7 +73,7 @@ function earlyHeals(
   })
 }
 
-function stepsFor(recording: Recording, entry: EnvironmentEntry): readonly Intervention[] {
+function stepsFor(recording: Recording, entry: EnvironmentEntry): readonly Action[] {
   switch (entry.kind) {
     case 'disk':
     case 'delay-request':
@@ -94,14 +94,14 @@ function stepsFor(recording: Recording, entry: EnvironmentEntry): readonly Inter
   }
 }
 
-function hostSteps(recording: Recording, entry: Of<'host'>): readonly Intervention[] {
+function hostSteps(recording: Recording, entry: Of<'host'>): readonly Action[] {
   const { machine, ip = '', state } = entry
   if (isLoopback(ip)) return []
   const host = machine ?? hostName(recording, ip)
   return [{ kind: 'host', host, state }]
 }
 
-function endpointSteps(recording: Recording, { state }: Of<'discovery'>): readonly Intervention[] {
+function endpointSteps(recording: Recording, { state }: Of<'discovery'>): readonly Action[] {
   if (endpointOf(recording) === undefined) return []
   if (state !== 'up' && state !== 'refusing' && state !== 'silent') return []
   return [{ kind: 'host', host: ENDPOINT, state }]
@@ -115,7 +115,7 @@ function healedFor(
   recording: Recording,
   heal: Of<'heal'>,
   open: readonly string[],
-): readonly Intervention[] {
+): readonly Action[] {
   const { environment } = recording
   const last = environment.findLast((entry) => entry.kind === 'heal' && entry.t_ms < heal.t_ms)
   const closed = (group: readonly string[]) => group.filter((host) => !open.includes(host))
@@ -137,7 +137,7 @@ function partition(recording: Recording, { sides }: Of<'partition'>) {
 }
 
 /** A path that drops packets from now on, or takes them again: then the faults end that dropped them. */
-function path(recording: Recording, entry: Of<'path'>): readonly Intervention[] {
+function path(recording: Recording, entry: Of<'path'>): readonly Action[] {
   if (entry.state !== 'dropped') {
     const lifted = recording.environment.filter(
       (other) => other.kind === 'path' && other.state === 'dropped' && isLifted(other, entry),

@@ -4,10 +4,10 @@ import { bootName, drawName, type Guess, NO_GUESS, nextGuesses } from './guess.t
 import { type Played, playRecording } from './played.ts'
 import type { MadeDraw } from './recorded-draws.ts'
 import type { Recording, TimeoutDraw } from './recording.ts'
-import { MOST_UNTIMELY_MS, TURN_TOLERANCE_MS } from './rules.ts'
+import { MAX_UNTIMELY_MS, TURN_TOLERANCE_MS } from './rules.ts'
 
 /** Most simulations of one recording. */
-const MOST_PLAYS = 150
+const MAX_PLAYS = 150
 /** How far beyond the place where a run goes astray others are played to see whether they do not. */
 const AHEAD_MS = 3000
 const TICK_MS = 100
@@ -30,8 +30,8 @@ export function playFitting(recording: Recording): Played {
   const first = attempt(recording, NO_GUESS)
   const counted = countReads(recording, first.guess, first.played)
   let best = counted === undefined ? first : attempt(recording, counted)
-  for (let plays = best.plays; plays < MOST_PLAYS && !isOnCourse(best); ) {
-    const { guess, tried } = betterGuess(recording, best, MOST_PLAYS - plays)
+  for (let plays = best.plays; plays < MAX_PLAYS && !isOnCourse(best); ) {
+    const { guess, tried } = betterGuess(recording, best, MAX_PLAYS - plays)
     plays += tried
     if (guess === undefined) break
     best = attempt(recording, guess)
@@ -57,7 +57,7 @@ function attempt(recording: Recording, guess: Guess, untilMs?: number): Attempt 
 
 function play(recording: Recording, guess: Guess, untilMs?: number): Attempt {
   const played = playRecording(recording, guess, untilMs)
-  const loosely = whereAstray(recording, played, MOST_UNTIMELY_MS)
+  const loosely = whereAstray(recording, played, MAX_UNTIMELY_MS)
   // A run that says what the recording says is on course, be it a tick beside it.
   const isSame = loosely.atMs === Number.POSITIVE_INFINITY
   const astray = isSame ? loosely : whereAstray(recording, played, TURN_TOLERANCE_MS)

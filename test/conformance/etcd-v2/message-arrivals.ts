@@ -3,7 +3,7 @@ import { busyMs } from './recorded-facts.ts'
 import type { LogRecord, Recording } from './recording.ts'
 
 /** A message is kept back by less than this, or more on a busy machine: what comes later is no latency. */
-const MOST_LATE_MS = 150
+const MAX_LATE_MS = 150
 
 /** A line arrives after the message it tells of. */
 const LINE_DELAY_MS = 2
@@ -48,7 +48,7 @@ export class MessageArrivals {
 
   constructor(recording: Recording) {
     const { logs } = recording
-    this.mostLateMs = MOST_LATE_MS + busyMs(recording)
+    this.mostLateMs = MAX_LATE_MS + busyMs(recording)
     const lines = Object.entries(logs).flatMap(([machine, records]) =>
       records
         .filter(({ pkg }) => pkg === 'raft')

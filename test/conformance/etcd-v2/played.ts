@@ -3,7 +3,7 @@ import { createEtcd34 } from '../../../src/etcd/server/program.ts'
 import type { Server } from '../../../src/etcd/server/state.ts'
 import { REAL_RULES } from '../../../src/world/runtime/bug-hooks.ts'
 import {
-  type Blueprint,
+  type WorldConfig,
   DEFAULT_NETWORK,
   type PlannedStep,
 } from '../../../src/world/runtime/config.ts'
@@ -18,7 +18,7 @@ import { type Guess, NO_GUESS } from './guess.ts'
 import { writersBegan } from './heartbeats.ts'
 import { keptCommit } from './kept-commits.ts'
 import { MessageArrivals } from './message-arrivals.ts'
-import { type MadeDraw, RecordedChance, startTimes } from './recorded-draws.ts'
+import { type MadeDraw, RecordedDraws, startTimes } from './recorded-draws.ts'
 import type { Recording } from './recording.ts'
 import { LEAD_US, worldTime } from './rules.ts'
 import { Gatherer } from './simulated.ts'
@@ -41,7 +41,7 @@ export interface Played {
   readonly drawn: ReadonlyMap<string, readonly MadeDraw[]>
 }
 
-const MOST_EVENTS = 20_000_000
+const MAX_EVENTS = 20_000_000
 const CLIENT_PORT = 2379
 const PEER_PORT = 2380
 
@@ -56,7 +56,7 @@ export function playRecording(
   const boots = new Map(machines.map((machine) => [machine, playedBoots(recording, machine)]))
   const bootsOf = (machine: string) => boots.get(machine) ?? []
   const watch = {
-    chance: new RecordedChance(recording, guess),
+    chance: new RecordedDraws(recording, guess),
     arrivals: new MessageArrivals(recording),
     directories: new Directories(recording),
     bootsOf,
@@ -81,32 +81,32 @@ export function playRecording(
   })
   const real = createEtcd34(REAL_RULES)
   const member = watchedMember(watch, real)
-  const world = World.create(blueprintOf(recording, guess), run, {
+  const world = World.create(toWorldConfig(recording, guess), run, {
     programs: [erase(member), erase({ ...real, name: BESIDE_PROGRAM }), erase(endpoint)],
   })
   for (const machine of machines) {
     const times = startTimes(recording, machine, bootsOf(machine))
-    world.pinChance(`start-time ${MEMBER_PROGRAM}-3.4 ${machine}`, times)
+    world.stubRandom(`start-time ${MEMBER_PROGRAM}-3.4 ${machine}`, times)
     const beside = startTimes(recording, machine, bootsBeside(recording, machine))
-    world.pinChance(`start-time ${BESIDE_PROGRAM}-3.4 ${machine}`, beside)
+    world.stubRandom(`start-time ${BESIDE_PROGRAM}-3.4 ${machine}`, beside)
   }
   pinRegistry(world, recording)
   const endMs = Math.min(untilMs, endOf(recording))
-  world.runUntil(worldTime(endMs), { maxEvents: MOST_EVENTS })
+  world.runUntil(worldTime(endMs), { maxEvents: MAX_EVENTS })
   return { run, endMs, drawn: watch.chance.drawn }
 }
 
 /** E4: the registry is up before the recording begins, its first member leads it. */
 function pinRegistry(world: World, recording: Recording): void {
-  if (endpointOf(recording) !== undefined) world.pinChance(`start-time endpoint ${ENDPOINT}`, [0])
+  if (endpointOf(recording) !== undefined) world.stubRandom(`start-time endpoint ${ENDPOINT}`, [0])
   for (const [position, { name }] of registryNodes(recording).entries()) {
-    const patience = position === 0 ? 10 : 19
-    world.pinChance(`start-time ${MEMBER_PROGRAM}-3.4 ${name}`, [0])
-    world.pinChance(`election-timeout ${name}`, [patience, patience])
+    const timeout = position === 0 ? 10 : 19
+    world.stubRandom(`start-time ${MEMBER_PROGRAM}-3.4 ${name}`, [0])
+    world.stubRandom(`election-timeout ${name}`, [timeout, timeout])
   }
 }
 
-function blueprintOf(recording: Recording, guess: Guess): Blueprint {
+function toWorldConfig(recording: Recording, guess: Guess): WorldConfig {
   const { min, max } = recording.expectedRandom.clock.t0UnixMs
   return {
     edition: '3.4',

@@ -29,7 +29,7 @@ export interface MadeDraw {
 }
 
 /** E5: what chance decided in a recorded run, for draws that no count over all starts can name. */
-export class RecordedChance {
+export class RecordedDraws {
   /** The draws of an election timeout that were made, by their boot. */
   readonly drawn = new Map<string, MadeDraw[]>()
   /** When the ticker of each boot began, in milliseconds of the recording. */

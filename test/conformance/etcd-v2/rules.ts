@@ -214,7 +214,7 @@ export const TURN_TOLERANCE_MS = 75
  * E13: a heartbeat or the change of a packet filter that came just before a tick in one world and
  * just after it in the other moves a turn by one of them; nothing moves it by more.
  */
-export const MOST_UNTIMELY_MS = 100 + TURN_TOLERANCE_MS
+export const MAX_UNTIMELY_MS = 100 + TURN_TOLERANCE_MS
 
 /** E5: whether a line tells of a turn that a member made by itself, at a tick. */
 export function tellsOfTurn(text: string): boolean {

@@ -5,7 +5,7 @@ const READ_LIMIT_MS = 5000
 /** A leader and its followers write to each other at every tick. */
 const TICK_MS = 100
 /** A partition was complete at most so long after its first filter stood. */
-const MOST_EARLY_MS = 1000
+const MAX_EARLY_MS = 1000
 
 const LOST =
   /^lost the TCP streaming connection with peer (\w+) \(stream (Message|MsgApp v2) reader\)$/
@@ -39,7 +39,7 @@ export function severedBefore(recording: Recording, partitionMs: number): readon
     if (stream !== 'Message' || (from !== leader.winner && to !== leader.winner)) return []
     const later = reads.filter((one) => isOfPair(one, from, to) && one.atMs < readMs + TICK_MS)
     const atMs = Math.max(readMs + TICK_MS / 2, ...later.map((one) => one.atMs))
-    const isEarly = atMs < partitionMs && atMs > partitionMs - MOST_EARLY_MS
+    const isEarly = atMs < partitionMs && atMs > partitionMs - MAX_EARLY_MS
     return isEarly ? [{ from, to, atMs }] : []
   })
 }

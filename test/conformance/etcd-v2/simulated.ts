@@ -1,5 +1,5 @@
 import type { ExchangeId, Headers } from '../../../src/sim/network/http.ts'
-import type { Stamped, WorldSink } from '../../../src/world/runtime/trace-record.ts'
+import type { StampedEvent, WorldSink } from '../../../src/world/runtime/trace-record.ts'
 import type { TraceEvent } from '../../../src/world/trace/event.ts'
 import { recordingMs } from './rules.ts'
 import { BESIDE_PROGRAM, MEMBER_PROGRAM } from './steps.ts'
@@ -67,7 +67,7 @@ export class Gatherer implements WorldSink {
     return this.senders.get(exchange) ?? ''
   }
 
-  emit(stamped: Stamped): void {
+  emit(stamped: StampedEvent): void {
     // The world emits nothing else.
     const event = stamped.event as TraceEvent
     const machine = stamped.machine ?? ''

@@ -3,7 +3,7 @@ import type { BootRandom, TimeoutDraw } from './recording.ts'
 const TICK_MS = 100
 
 /** A line about a tick is printed at it or later, by less than this. */
-const MOST_LATE_MS = 75
+const MAX_LATE_MS = 75
 
 /**
  * When the ticker of a recorded process began, in milliseconds: elections begin at ticks, so the
@@ -14,13 +14,13 @@ export function tickerStart(boot: BootRandom, raftStartMs: number): number {
   const afterMs = phase(boot, raftStartMs)
   const later = raftStartMs + afterMs
   const earlier = later - TICK_MS
-  const nearest = afterMs > TICK_MS - MOST_LATE_MS ? [earlier, later] : [later, earlier]
+  const nearest = afterMs > TICK_MS - MAX_LATE_MS ? [earlier, later] : [later, earlier]
   return nearest.find((startMs) => fitsFirst(boot, startMs)) ?? nearest[0] ?? later
 }
 
 /** Ticks that come after one time and until another, which is that of a line about a tick. */
 function ticksBetween(startMs: number, fromMs: number, lineMs: number): number {
-  const last = Math.floor((lineMs - startMs + TICK_MS - MOST_LATE_MS) / TICK_MS)
+  const last = Math.floor((lineMs - startMs + TICK_MS - MAX_LATE_MS) / TICK_MS)
   return last - Math.floor((fromMs - startMs) / TICK_MS)
 }
 

@@ -1,4 +1,4 @@
-import type { MachineBlueprint } from '../../../src/world/runtime/config.ts'
+import type { MachineConfig } from '../../../src/world/runtime/config.ts'
 import type { Recording, StartOperation } from './recording.ts'
 
 /** Host of the endpoint that the recorded machines knew. */
@@ -66,7 +66,7 @@ export function hostName(recording: Recording, idOrIp: string): string {
 }
 
 /** All hosts, bare: machines, the endpoint, the registry, and addresses that only refuse. */
-export function machinesOf(recording: Recording): readonly MachineBlueprint[] {
+export function machinesOf(recording: Recording): readonly MachineConfig[] {
   const endpoint = endpointOf(recording)
   const machines = Object.entries(recording.topology.machines)
   return [
@@ -92,7 +92,7 @@ export function isLoopback(ip: string): boolean {
   return ip.startsWith('127.')
 }
 
-function bareMachine(name: string, privateIpv4: string): MachineBlueprint {
+function bareMachine(name: string, privateIpv4: string): MachineConfig {
   return {
     name,
     machineId: '0'.repeat(32),

@@ -8,7 +8,7 @@ import { headerOf } from '../../../src/sim/network/http.ts'
 import type { Directories } from './disks.ts'
 import { keepCommit } from './kept-commits.ts'
 import type { MessageArrivals } from './message-arrivals.ts'
-import type { RecordedChance } from './recorded-draws.ts'
+import type { RecordedDraws } from './recorded-draws.ts'
 import { withRemoteCalls } from './remote-calls.ts'
 import { recordingMs, worldTime } from './rules.ts'
 
@@ -20,7 +20,7 @@ const TAKEN = { status: 204, headers: [] } as const
 
 /** What the driver puts around each process of a recorded machine. */
 export interface MemberWatch {
-  readonly chance: RecordedChance
+  readonly chance: RecordedDraws
   readonly arrivals: MessageArrivals
   readonly directories: Directories
   /** Numbers of a machine's boots in the order in which their processes begin. */
@@ -137,7 +137,7 @@ function memberOf(target: System, name: string | symbol): unknown {
 function recordedDraw(
   { chance }: MemberWatch,
   purpose: string,
-  asked: Parameters<RecordedChance['electionTimeout']>[0],
+  asked: Parameters<RecordedDraws['electionTimeout']>[0],
 ): number | undefined {
   switch (purpose) {
     case 'election-timeout':

@@ -1,6 +1,6 @@
 import { seconds } from '../../../src/base/time.ts'
 import { type Headers, type HttpRequest, methodOf } from '../../../src/sim/network/http.ts'
-import { type Blueprint, DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
+import { type WorldConfig, DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
 import { erase } from '../../../src/world/runtime/programs.ts'
 import { World } from '../../../src/world/runtime/world.ts'
 import { type Call, createProbe, DEAF } from './probe.ts'
@@ -14,7 +14,7 @@ const AT_ONCE = { from: 0, to: 0 }
 const FORM: Headers[number] = ['Content-Type', 'application/x-www-form-urlencoded']
 
 /** No answer takes longer than this: a request gives up after seven seconds. */
-const PATIENCE_US = seconds(30)
+const TIMEOUT_US = seconds(30)
 /** Where clients ask, and where members ask each other. */
 export const PORTS = { client: 2379, peer: 2380 } as const
 
@@ -37,7 +37,7 @@ export class LoneMember implements AskedMember {
   constructor(watches: readonly string[], flags: readonly string[]) {
     const names = ['once', ...watches]
     const programs = names.map((name) => erase(createProbe(`probe-${name}`, this.calls)))
-    this.world = World.create(blueprint(this.startUs), DEAF, { programs })
+    this.world = World.create(worldConfig(this.startUs), DEAF, { programs })
     const args = [
       `--initial-advertise-peer-urls=${PEER_URL}`,
       `--listen-peer-urls=${PEER_URL}`,
@@ -97,7 +97,7 @@ export class LoneMember implements AskedMember {
   }
 
   private runUntil(holds: () => boolean): void {
-    this.world.runUntil(holds, { by: this.world.now + PATIENCE_US })
+    this.world.runUntil(holds, { by: this.world.now + TIMEOUT_US })
   }
 }
 
@@ -119,7 +119,7 @@ export function headersOf({ headers, body }: Request): Headers {
   return all
 }
 
-function blueprint(startUs: number): Blueprint {
+function worldConfig(startUs: number): WorldConfig {
   const network = {
     ...DEFAULT_NETWORK,
     loopback: AT_ONCE,

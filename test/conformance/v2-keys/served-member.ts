@@ -6,7 +6,7 @@ import type { Request } from './sequence.ts'
 import type { AskedMember, MemberNeeds } from './target-member.ts'
 
 /** How long bytes that are on their way over the loopback may take. */
-const PATIENCE_MS = 2000
+const TIMEOUT_MS = 2000
 const BOOT_MS = 5000
 
 /** The story whose member is asked. */
@@ -59,8 +59,8 @@ export class ServedMember implements AskedMember {
 
   async settle(isThere: () => boolean): Promise<void> {
     await this.wait(0)
-    const patience = Date.now() + PATIENCE_MS
-    while (!isThere() && Date.now() < patience) await new Promise((go) => setTimeout(go, 2))
+    const timeout = Date.now() + TIMEOUT_MS
+    while (!isThere() && Date.now() < timeout) await new Promise((go) => setTimeout(go, 2))
   }
 
   private call(request: Request): WireCall {

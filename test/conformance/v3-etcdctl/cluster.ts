@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { threeMembers } from '../../../src/frontends/gateway/default-scenario.ts'
-import { type Scenario, writeScenario } from '../../../src/index.ts'
+import { type Scenario, serializeScenario } from '../../../src/index.ts'
 import { type ServedWorld, serve } from '../../interop/served-world.ts'
 
 /** First three numbers of the members' addresses. */
@@ -39,7 +39,7 @@ export class Cluster {
     const folder = mkdtempSync(join(tmpdir(), 'etcdsim-story-'))
     const story = threeMembers(flags)
     const file = join(folder, 'story.yaml')
-    writeFileSync(file, writeScenario(story).yaml)
+    writeFileSync(file, serializeScenario(story).yaml)
     try {
       return new Cluster(await serve(file, '--base', NET, '--at', BEGINS), story)
     } finally {

@@ -4,7 +4,7 @@ import type { Cluster } from './cluster.ts'
 import { inOrder, Names, partLog } from './normal-form.ts'
 import type { Expected, Posted, Session, Step, Typed } from './session.ts'
 
-const MOST_MS = 30_000
+const MAX_MS = 30_000
 const BEGINNING_MS = 900
 const TYPING_MS = 700
 const HEARING_MS = 8000
@@ -121,7 +121,7 @@ class Player {
   }
 
   private async run(step: Typed): Promise<Expected> {
-    const { stdin = '', repeat, mostMs = MOST_MS } = step
+    const { stdin = '', repeat, mostMs = MAX_MS } = step
     const child = this.start(step, repeat === undefined ? stdin : repeat.text.repeat(repeat.times))
     let isEndless = false
     const timer = setTimeout(() => {

@@ -36,7 +36,7 @@ const memberOf = (name: string, position: number): Member => {
 
 /** Until all members lead, follow, and have been connected for five seconds. */
 const BOOT_US = seconds(12)
-const LONGEST_US = seconds(40)
+const MAX_US = seconds(40)
 /** A client takes a moment for its next request, in which the disk gets done. */
 const PAUSE_US = seconds(0.008)
 
@@ -157,7 +157,7 @@ export class Cluster {
   }
 
   /** Lets time pass until something holds, at most so long. */
-  until(holds: () => boolean, longestUs = LONGEST_US): void {
+  until(holds: () => boolean, longestUs = MAX_US): void {
     if (!holds()) this.run.runUntil(holds, { by: this.run.now + longestUs })
   }
 

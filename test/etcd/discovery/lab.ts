@@ -136,7 +136,7 @@ export class Lab {
       request: (target, request, timeouts) => this.#request(process, target, request, timeouts),
       abort: (id) => this.#abort(id),
       send: refuse,
-      closeHalf: refuse,
+      closeSend: refuse,
       hasAddress: () => true,
       listen: (port) => {
         process.ports.add(port)
@@ -164,7 +164,7 @@ export class Lab {
       draw: () => this.draws.shift() ?? 0,
       log: (text) => void this.journal.push({ t: this.now, ip, text }),
       emit: (event) => void this.events.push({ t: this.now, ip, event }),
-      emitRoutine: () => undefined,
+      emitTransient: () => undefined,
       notifyReady: () => undefined,
       exit: (code) => {
         process.isGone = true

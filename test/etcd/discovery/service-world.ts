@@ -1,13 +1,13 @@
 import { minutes, seconds } from '../../../src/base/time.ts'
 import type { Headers, Method } from '../../../src/sim/network/http.ts'
 import {
-  type Blueprint,
+  type WorldConfig,
   DEFAULT_NETWORK,
-  type DiscoveryBlueprint,
+  type DiscoveryConfig,
   type DiscoveryService,
-  type MachineBlueprint,
+  type MachineConfig,
 } from '../../../src/world/runtime/config.ts'
-import type { Stamped, WorldSink } from '../../../src/world/runtime/trace-record.ts'
+import type { StampedEvent, WorldSink } from '../../../src/world/runtime/trace-record.ts'
 import { World } from '../../../src/world/runtime/world.ts'
 import type { Recorded } from '../../../src/world/trace/event.ts'
 
@@ -22,7 +22,7 @@ const FORM: Headers = [['Content-Type', 'application/x-www-form-urlencoded']]
 
 class Ear implements WorldSink {
   readonly events: Recorded['event'][] = []
-  emit({ event }: Stamped): void {
+  emit({ event }: StampedEvent): void {
     this.events.push(event as Recorded['event'])
   }
   routine(): void {}
@@ -32,11 +32,11 @@ class Ear implements WorldSink {
 /** A world with a discovery service that is ready, and with bare machines m1 to m4. */
 export function createService(
   service: DiscoveryService,
-  more: Pick<DiscoveryBlueprint, 'tokens' | 'size' | 'members'>,
+  more: Pick<DiscoveryConfig, 'tokens' | 'size' | 'members'>,
 ) {
   const ear = new Ear()
   const discovery = { ip: '10.10.10.200', names: [], service, ...more }
-  const world = World.create(blueprint(discovery), ear)
+  const world = World.create(worldConfig(discovery), ear)
   world.runUntil(seconds(5))
   const ask = (method: Method, url: string, body = ''): Heard => {
     const id = `asked ${ear.events.length}`
@@ -53,7 +53,7 @@ export function createService(
   return { world, ask, events: ear.events }
 }
 
-function blueprint(discovery: DiscoveryBlueprint): Blueprint {
+function worldConfig(discovery: DiscoveryConfig): WorldConfig {
   return {
     edition: '3.4',
     seed: '1',
@@ -66,7 +66,7 @@ function blueprint(discovery: DiscoveryBlueprint): Blueprint {
   }
 }
 
-function machine(number: number): MachineBlueprint {
+function machine(number: number): MachineConfig {
   return {
     name: `m${number}`,
     machineId: String(number).repeat(32),

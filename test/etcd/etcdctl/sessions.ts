@@ -84,7 +84,7 @@ export class Player {
   }
 
   private startAgain(member: string): void {
-    for (const { event } of this.run.chronicle) {
+    for (const { event } of this.run.trace) {
       if (event.kind !== 'action.applied' || event.does.kind !== 'start') continue
       if (event.does.machine !== member) continue
       this.run.apply(event.does)
@@ -133,7 +133,7 @@ export class Player {
     const id = this.ids.get(step.name ?? '')
     if (id === undefined) return
     let said = ''
-    for (const { event } of this.run.chronicle) {
+    for (const { event } of this.run.trace) {
       if (event.kind === 'etcdctl.output' && event.id === id) said += event.text
     }
     const from = this.heard.get(id) ?? 0

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { BrokenPromise } from '../../../src/base/assert.ts'
+import { AssertionError } from '../../../src/base/assert.ts'
 import {
   type ConfChangeError,
   enterJoint,
@@ -170,6 +170,6 @@ test.each<[string, Partial<ConfState>]>([
   ['no voters', { learners: [1] }],
 ])('a stored configuration with %s breaks a promise', (_, fields) => {
   expect(() => restoreMembership({ ...confStateOf([]), ...fields }, SETTINGS)).toThrow(
-    BrokenPromise,
+    AssertionError,
   )
 })

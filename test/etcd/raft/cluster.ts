@@ -19,7 +19,7 @@ import { Ledger } from './ledger.ts'
 import { confStateOf, foundedStorage, Member, PLAIN } from './member.ts'
 
 const MANY_DELIVERIES = 5000
-const MOST_FLIGHTS = 400
+const MAX_FLIGHTS = 400
 
 /** How a cluster begins. */
 export interface Founding {
@@ -85,7 +85,7 @@ export class Cluster {
 
   send(messages: readonly Message[]): void {
     for (const message of messages) this.flights.push(message)
-    while (this.flights.length > MOST_FLIGHTS) this.drop(0)
+    while (this.flights.length > MAX_FLIGHTS) this.drop(0)
   }
 
   /** Hands over one message; `isKept` leaves a copy on its way. */
@@ -101,9 +101,9 @@ export class Cluster {
     if (message.kind === 'snap') this.tellFate(message, 'finished')
   }
 
-  /** Delivers those messages that are on their way now and that `isMeant` picks. */
-  deliverWhere(isMeant: (message: Message) => boolean): void {
-    for (const message of this.flights.filter(isMeant)) {
+  /** Delivers those messages that are on their way now and that `violationExpected` picks. */
+  deliverWhere(violationExpected: (message: Message) => boolean): void {
+    for (const message of this.flights.filter(violationExpected)) {
       const position = this.flights.indexOf(message)
       if (position >= 0) this.deliver(position)
     }

@@ -84,8 +84,8 @@ function operate(cluster: Cluster, proposed: Set<number>): void {
     restart(cluster, leader)
     return
   }
-  const isCalm = leader.appliedIndex === leader.storage.lastIndex
-  if (leader.appliedTerm !== term || !isCalm) return
+  const fuzzExemption = leader.appliedIndex === leader.storage.lastIndex
+  if (leader.appliedTerm !== term || !fuzzExemption) return
   for (const member of cluster.members.values()) {
     if (!configured(leader).includes(member.id)) member.crash(1)
     else if (!member.isUp) restart(cluster, member)

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { BrokenPromise } from '../../../src/base/assert.ts'
+import { AssertionError } from '../../../src/base/assert.ts'
 import {
   cloneProgress,
   createProgress,
@@ -68,7 +68,7 @@ describe('sending', () => {
   })
 
   test('into a full window fails an assertion', () => {
-    expect(() => pipelined(4)).toThrow(BrokenPromise)
+    expect(() => pipelined(4)).toThrow(AssertionError)
   })
 
   test.each([
@@ -99,7 +99,7 @@ describe('a snapshot', () => {
     recordHeartbeatResponse(peer, RAFT_LATEST)
 
     expect([peer.next, sendAllowance(peer)]).toEqual([10, 'none'])
-    expect(() => recordAppend(peer, 1, 1, 0)).toThrow(BrokenPromise)
+    expect(() => recordAppend(peer, 1, 1, 0)).toThrow(AssertionError)
   })
 
   test.each([

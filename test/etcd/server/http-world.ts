@@ -22,8 +22,8 @@ import {
 } from '../../../src/etcd/server/transport/transport.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
 import type { System } from '../../../src/sim/host/system.ts'
-import type { Intervention } from '../../../src/world/runtime/action.ts'
-import { type Blueprint, DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
+import type { Action } from '../../../src/world/runtime/action.ts'
+import { type WorldConfig, DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
 import { erase } from '../../../src/world/runtime/programs.ts'
 import type { WorldSink } from '../../../src/world/runtime/trace-record.ts'
 import { World } from '../../../src/world/runtime/world.ts'
@@ -147,7 +147,7 @@ export class TalkingWorld {
 
   constructor(seed = 'talking', world?: World, tape = new Tape()) {
     this.tape = tape
-    this.world = world ?? World.create(blueprint(seed), tape, { programs: [erase(talker)] })
+    this.world = world ?? World.create(worldConfig(seed), tape, { programs: [erase(talker)] })
   }
 
   /** Starts talkers that know each other. */
@@ -162,8 +162,8 @@ export class TalkingWorld {
     return this
   }
 
-  do(...interventions: readonly Intervention[]): this {
-    for (const intervention of interventions) this.world.apply(intervention)
+  do(...actions: readonly Action[]): this {
+    for (const action of actions) this.world.apply(action)
     return this
   }
 
@@ -225,7 +225,7 @@ function isHeard(event: object): event is Heard {
   return 'kind' in event && event.kind === 'toy.heard'
 }
 
-function blueprint(seed: string): Blueprint {
+function worldConfig(seed: string): WorldConfig {
   return {
     edition: '3.4',
     seed,

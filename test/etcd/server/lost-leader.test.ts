@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../src/base/time.ts'
-import type { Intervention } from '../../../src/world/runtime/action.ts'
+import type { Action } from '../../../src/world/runtime/action.ts'
 import { DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
 import { World } from '../../../src/world/runtime/world.ts'
 import { MACHINES, type MachineName, SmallCluster } from '../../property/etcd-34-world.ts'
@@ -56,7 +56,7 @@ class Survivor {
     const url = `http://${addressOf(this.machine)}:2379${path}`
     const limits = { redirects: 0, timeoutUs: seconds(10) }
     const request = { id, via: 'operator', method, url, headers: FORM, body, ...limits }
-    this.world.apply({ kind: 'request', ...request } as Intervention)
+    this.world.apply({ kind: 'request', ...request } as Action)
   }
 
   wait(us: number): void {

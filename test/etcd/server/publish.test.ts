@@ -18,7 +18,7 @@ test('a removed member that starts again never publishes itself, and says how it
   const start = IDLE_34.steps[2]?.does
   if (start?.kind !== 'start') throw new Error('the third step starts the third member')
   const before = tape.events.length
-  world.pinChance('go-select m3', [1, 0])
+  world.stubRandom('go-select m3', [1, 0])
   world.apply(start)
   world.runUntil(19_000_000)
 

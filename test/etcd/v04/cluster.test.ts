@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../src/base/time.ts'
 import { REAL_DISCOVERY_RULES } from '../../../src/etcd/discovery/bug-hooks.ts'
-import type { BugSwitch } from '../../../src/world/runtime/bug-hooks.ts'
+import type { InjectedBug } from '../../../src/world/runtime/bug-hooks.ts'
 import { Lab, Notes, nameOf } from './lab.ts'
 
 test('the first machine founds, the second joins, and both say what etcd 0.4.9 says', () => {
@@ -48,7 +48,7 @@ test('three members agree on lineage, registry and log', () => {
 
   const views = [1, 2, 3].map((number) => lab.member(number))
   expect(views.map(({ role }) => role)).toEqual(['leader', 'follower', 'follower'])
-  expect(new Set(views.map(({ lineage }) => lineage)).size).toBe(1)
+  expect(new Set(views.map(({ clusterId }) => clusterId)).size).toBe(1)
   expect(views.map(({ members }) => members.map(({ name }) => name))).toEqual(
     [1, 2, 3].map(() => [nameOf(1), nameOf(2), nameOf(3)]),
   )
@@ -135,7 +135,7 @@ test('a cluster restarted as a whole comes back from its logs, one term later', 
   for (const number of [1, 2, 3]) {
     const view = lab.member(number)
     expect({ term: view.term, value: view.valueOf('/a') }).toEqual({ term: 1, value: '1' })
-    expect(view.lineage).toBe(lab.member(1).lineage)
+    expect(view.clusterId).toBe(lab.member(1).clusterId)
   }
 })
 
@@ -228,7 +228,7 @@ test('a fork halfway goes on exactly as the original does', () => {
 })
 
 test('silence founds nothing, unless the rule that says so is replaced', () => {
-  const bug: BugSwitch = {
+  const bug: InjectedBug = {
     name: 'founds-on-silence',
     replaces: 'discovery.mayFound',
     plant: (rules) => ({
@@ -290,7 +290,7 @@ test('snapshots shorten the log, and a member comes back from one', () => {
 
   expect(lines[0]).toMatch(/^INFO {6}\| <m1>: snapshot of 25\d events at index 25\d completed$/)
   expect(lines.length).toBe(2)
-  expect(lab.member(1)).toMatchObject({ role: 'leader', term: 1, lineage: before.lineage })
+  expect(lab.member(1)).toMatchObject({ role: 'leader', term: 1, clusterId: before.clusterId })
   expect(lab.member(1).valueOf('/a')).toBe('1')
 })
 

@@ -152,7 +152,7 @@ test('a join request survives the wire, and an empty one joins a machine without
   )
   expect(readJoinRequest(renderJoinRequest(request))).toMatchObject({
     kind: 'command',
-    command: { name: 'etcd:join', ...request, lineage: null },
+    command: { name: 'etcd:join', ...request, clusterId: null },
   })
   expect(readJoinRequest('')).toMatchObject({ kind: 'command', command: { member: '' } })
   expect(readJoinRequest('{bad')).toEqual({

@@ -3,14 +3,14 @@ import { inspectEtcd04 } from '../../../src/etcd/v04/inspect.ts'
 import type { JournalLine } from '../../../src/sim/host/event.ts'
 import type { MemberView } from '../../../src/sim/host/member-view.ts'
 import type { Method } from '../../../src/sim/network/http.ts'
-import type { Intervention } from '../../../src/world/runtime/action.ts'
-import type { BugSwitch } from '../../../src/world/runtime/bug-hooks.ts'
+import type { Action } from '../../../src/world/runtime/action.ts'
+import type { InjectedBug } from '../../../src/world/runtime/bug-hooks.ts'
 import {
-  type Blueprint,
+  type WorldConfig,
   DEFAULT_NETWORK,
   type PlannedStep,
 } from '../../../src/world/runtime/config.ts'
-import type { Stamped, WorldSink } from '../../../src/world/runtime/trace-record.ts'
+import type { StampedEvent, WorldSink } from '../../../src/world/runtime/trace-record.ts'
 import { World } from '../../../src/world/runtime/world.ts'
 import type { TraceEvent } from '../../../src/world/trace/event.ts'
 
@@ -30,13 +30,13 @@ export class Notes implements WorldSink {
   }[] = []
   readonly routines: TraceEvent[] = []
 
-  emit(stamped: Stamped): void {
+  emit(stamped: StampedEvent): void {
     // A world emits nothing but events of the trace.
     const event = stamped.event as TraceEvent
     this.told.push({ machine: stamped.machine, t: stamped.t, event })
   }
 
-  routine(stamped: Stamped): void {
+  routine(stamped: StampedEvent): void {
     this.routines.push({ ...(stamped.event as TraceEvent) })
   }
 
@@ -91,13 +91,13 @@ export class Lab {
     options: {
       seed?: string
       machines?: number
-      bugs?: readonly BugSwitch[]
+      bugs?: readonly InjectedBug[]
       storages?: 1 | 3
     } = {},
   ) {
     const { seed = 's', machines = 3, bugs = [], storages = 1 } = options
     const names = Array.from({ length: machines }, (_, position) => `m${position + 1}`)
-    const plan = blueprint(seed, names, bugs)
+    const plan = worldConfig(seed, names, bugs)
     const discovery = plan.discovery && { ...plan.discovery, members: storages }
     this.world = World.create({ ...plan, discovery }, this.notes, { bugs })
   }
@@ -123,8 +123,8 @@ export class Lab {
     this.does({ kind: 'kill', machine: `m${number}`, program: 'etcd', signal: 'SIGKILL' })
   }
 
-  does(intervention: Intervention): void {
-    this.world.apply(intervention)
+  does(action: Action): void {
+    this.world.apply(action)
   }
 
   wait(us: number): void {
@@ -175,7 +175,7 @@ export class Lab {
   }
 }
 
-function blueprint(seed: string, names: readonly string[], bugs: readonly BugSwitch[]): Blueprint {
+function worldConfig(seed: string, names: readonly string[], bugs: readonly InjectedBug[]): WorldConfig {
   const steps: readonly PlannedStep[] = []
   return {
     edition: '0.4',

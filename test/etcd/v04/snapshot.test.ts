@@ -33,7 +33,7 @@ test('a member that was away too long gets the snapshot and what follows it', ()
   expect(lines).toContain("INFO      | <m3>: state changed from 'follower' to 'snapshotting'.")
   expect(lab.member(3).valueOf('/early')).toBe('kept')
   expect(lab.member(1).commitIndex - lab.member(3).commitIndex).toBeLessThanOrEqual(1)
-  expect(lab.member(3).lineage).toBe(lab.member(1).lineage)
+  expect(lab.member(3).clusterId).toBe(lab.member(1).clusterId)
 })
 
 test('a newcomer gets it at once, knows all members and survives a restart from it', () => {

@@ -97,7 +97,7 @@ test('two with a directory each are two members, and each finds its own log agai
     [nameOf(2), 'follower'],
   ])
   expect(before.map(({ members }) => members.map(({ name }) => name))).toEqual([named, named])
-  expect(after.map(({ lineage }) => lineage)).toEqual(before.map(({ lineage }) => lineage))
+  expect(after.map(({ clusterId }) => clusterId)).toEqual(before.map(({ clusterId }) => clusterId))
   expect(after.map(({ role }) => role).sort()).toEqual(['follower', 'leader'])
 })
 
@@ -118,7 +118,7 @@ test('two in one directory spoil their log for each other, and nothing else brea
 test('-force throws away the files of its own directory only', () => {
   const lab = new Lab({ machines: 1 })
   lab.cluster(1)
-  const { lineage } = lab.member(1)
+  const { clusterId } = lab.member(1)
 
   lab.start(1, { ...BESIDE, ETCD_DISCOVERY: '' }, ['-data-dir', '/b', '-force'])
   lab.wait(seconds(1))
@@ -126,5 +126,5 @@ test('-force throws away the files of its own directory only', () => {
   lab.start(1)
   lab.wait(seconds(3))
 
-  expect(lab.member(1)).toMatchObject({ role: 'leader', lineage })
+  expect(lab.member(1)).toMatchObject({ role: 'leader', clusterId })
 })

@@ -1,4 +1,4 @@
-import type { StoreEdition } from '../../../src/etcd/v2store/version-profile.ts'
+import type { StoreProfile } from '../../../src/etcd/v2store/version-profile.ts'
 import { type Command, START_US } from './command.ts'
 
 /** A node of the model; `value` is null for a directory. */
@@ -11,7 +11,7 @@ export interface ModelNode {
 
 /** A key space as a flat map of paths: slow, and simple enough to be right. */
 export interface Model {
-  readonly edition: StoreEdition
+  readonly edition: StoreProfile
   index: number
   readonly nodes: Map<string, ModelNode>
 }
@@ -105,7 +105,7 @@ interface Pair {
   readonly y: ModelNode
 }
 
-function compareDue(edition: StoreEdition, { a, x, b, y }: Pair): number {
+function compareDue(edition: StoreProfile, { a, x, b, y }: Pair): number {
   const sooner = (x.expirationUs ?? 0) - (y.expirationUs ?? 0)
   const older = edition === '3.4' ? x.modifiedIndex - y.modifiedIndex : 0
   return sooner || older || (a < b ? -1 : 1)

@@ -112,7 +112,7 @@ describe('faults', () => {
       status: 200,
       body: { time: 2, steps: [{ kind: 'heal' }, { kind: 'request', id: 'a-look' }] },
     })
-    expect(gateway.session.run.interventions.map(({ at, does }) => [at, does.kind])).toEqual([
+    expect(gateway.session.run.actions.map(({ at, does }) => [at, does.kind])).toEqual([
       [1, 'partition'],
       [2, 'heal'],
       [2, 'request'],
@@ -124,7 +124,7 @@ describe('faults', () => {
 
     const body = '[{"heal": true},\n {"kil": "m1"},\n {"kill": "m9"}]'
     expect(await post('/_sim/faults', body)).toMatchSnapshot()
-    expect(gateway.session.run.interventions).toEqual([])
+    expect(gateway.session.run.actions).toEqual([])
   })
 
   test('no step takes the name of a request from outside', async () => {
@@ -139,7 +139,7 @@ describe('faults', () => {
 
     const body = '[{"heal": true}, {"start": {"machine": "m1", "program": "emacs"}}]'
     expect(await post('/_sim/faults', body)).toMatchSnapshot()
-    expect(gateway.session.run.interventions).toEqual([])
+    expect(gateway.session.run.actions).toEqual([])
   })
 })
 

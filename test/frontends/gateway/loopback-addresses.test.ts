@@ -56,7 +56,7 @@ function answerOf(run: Simulation, url: string) {
     timeoutUs: 2_000_000,
   })
   run.runUntil(run.now + 3_000_000)
-  const [answer] = [...run.chronicle].flatMap(({ event }) =>
+  const [answer] = [...run.trace].flatMap(({ event }) =>
     event.kind === 'client.responded' && event.id === url ? [event] : [],
   )
   return { status: answer?.status, body: answer?.body ?? '' }

@@ -5,7 +5,7 @@ import { afterEach, expect, test } from 'vitest'
 import { relocate } from '../../../src/frontends/gateway/loopback-addresses.ts'
 import { recordingOf } from '../../../src/frontends/gateway/recording.ts'
 import { Session } from '../../../src/frontends/gateway/session.ts'
-import { type Intervention, loadScenario, runScenario, seconds } from '../../../src/node.ts'
+import { type Action, loadScenario, runScenario, seconds } from '../../../src/node.ts'
 
 /** What breaks in the world fails the test. */
 const onTrouble = (trouble: Error): never => {
@@ -35,7 +35,7 @@ function begin(name: string): Session {
   return session
 }
 
-function relay(id: string, over: Partial<Extract<Intervention, { kind: 'relay' }>>): Intervention {
+function relay(id: string, over: Partial<Extract<Action, { kind: 'relay' }>>): Action {
   return {
     kind: 'relay',
     id,
@@ -58,7 +58,7 @@ test.each([
   const session = begin(name)
   const to = { host: '127.0.0.11', port }
   const write = { to, method: 'PUT', headers: [FORM, FORM] } as const
-  const acts: Intervention[] = [
+  const acts: Action[] = [
     relay('first', { ...write, body: 'value=1' }),
     relay('waits', { to, path: '/v2/keys/b?wait=true' }),
     relay('bytes', { ...write, body: 'value=\x00\xff\x1f\x8b\r\n' }),

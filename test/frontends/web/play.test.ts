@@ -4,7 +4,7 @@ import { hearingsOf } from '../../../src/frontends/web/contact-intervals.ts'
 import { type Fault, readFaults, writeFaults } from '../../../src/frontends/web/fault.ts'
 import { type Ask, look, play, type Reel, runOf } from '../../../src/frontends/web/play.ts'
 import { writeRun } from '../../../src/frontends/web/save.ts'
-import { parseScenario, runScenario, traceRun } from '../../../src/index.ts'
+import { parseScenario, runScenario, serializeTrace } from '../../../src/index.ts'
 
 const STORY = 'new-cluster'
 const CONFIG = 'user-data/new-cluster.cloud-config.yaml'
@@ -36,7 +36,7 @@ test('what was broken runs in a terminal, too, with the same fingerprint', () =>
   const run = runScenario(parseScenario(saved, { file: 'own.yaml', read: () => undefined }))
 
   expect(run.fingerprint).toBe(played({ faults }).fingerprint)
-  const events = [...traceRun(run, { version: '1.2.3' })].slice(1)
+  const events = [...serializeTrace(run, { version: '1.2.3' })].slice(1)
   expect(writeRun(ask, library, 'ndjson').trimEnd().split('\n').slice(1)).toEqual(events)
 })
 
@@ -52,17 +52,17 @@ test('what is typed is done in the story, and the answer stands in the journal',
   const typed = (who: string): Fault => ({ at: 18_000_000, does: 'type', who })
   const url = 'http://127.0.0.1:4001/v2/keys/color'
 
-  const { film, answered, fingerprint } = played({
+  const { playback, answered, fingerprint } = played({
     faults: [typed(`m2 curl -L ${url} -XPUT -d value=blue`)],
   })
 
-  const rows = film.journal.filter(({ text: line }) => /^\$|blue/.test(line))
+  const rows = playback.journal.filter(({ text: line }) => /^\$|blue/.test(line))
   expect(rows.map(({ machine, text: line }) => [machine, line.slice(0, 16)])).toEqual([
     ['m2', '$ curl -L http:/'],
     ['m2', '{"action":"set",'],
   ])
   expect(rows.at(-1)?.seq).toBe(answered)
-  expect(film.stops).toHaveLength(played({}).film.stops.length)
+  expect(playback.stops).toHaveLength(played({}).playback.stops.length)
   expect(fingerprint).not.toBe(played({}).fingerprint)
   expect(play({ story: STORY, faults: [typed('m2 rm -rf /')], edits: {} }, library)).toMatchObject({
     kind: 'invalid',
@@ -71,7 +71,7 @@ test('what is typed is done in the story, and the answer stands in the journal',
 })
 
 test('up to the fault the film is the same, and from there on it tells what happens', () => {
-  const [before, after] = [played({}).film, played({ faults: [POWER_CUT] }).film]
+  const [before, after] = [played({}).playback, played({ faults: [POWER_CUT] }).playback]
   const upTo = ({ pictures }: typeof before) => pictures.filter(({ t }) => t <= POWER_CUT.at)
 
   expect(upTo(after)).toEqual(upTo(before))

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
 import {
   type BrokenRule,
-  breachesOf,
-  breachIn,
+  violationsOf,
+  violationIn,
   runOut,
 } from '../../../src/harness/explore/failure.ts'
 import { decisionsIn, settingsOf, withSetting } from '../../../src/harness/explore/scenario-size.ts'
@@ -16,10 +16,10 @@ import { loadScenario } from '../../../src/load-scenario.ts'
 /** Whether a story breaks a rule because of its bug; one that names what is gone tells nothing. */
 function shows(story: Scenario, rule: BrokenRule): boolean {
   try {
-    const breach = breachIn(story, rule)
-    if (breach === undefined) return false
-    const endsAt = Math.max(story.endsAt, breach.at + 1000)
-    return breachesOf(runOut({ ...story, bugs: [], endsAt }, [])).length === 0
+    const violation = violationIn(story, rule)
+    if (violation === undefined) return false
+    const endsAt = Math.max(story.endsAt, violation.at + 1000)
+    return violationsOf(runOut({ ...story, bugs: [], endsAt }, [])).length === 0
   } catch (error) {
     if (error instanceof SimError) return false
     throw error
@@ -49,11 +49,11 @@ test.each([
   (bug, seed) => {
     const storm = stormOf({ edition: '3.4', isBeyond: false }, seed)
 
-    const { story, breach, decisions, isMinimal } = shrink(storm, { bugs: [bug] })
+    const { story, violation, decisions, isMinimal } = shrink(storm, { bugs: [bug] })
 
     expect({ isMinimal, isSmall: decisions <= 8 }).toEqual({ isMinimal: true, isSmall: true })
-    expect(shows(story, breach.rule)).toBe(true)
-    expect(smallerByOne(story).filter((smaller) => shows(smaller, breach.rule))).toEqual([])
+    expect(shows(story, violation.rule)).toBe(true)
+    expect(smallerByOne(story).filter((smaller) => shows(smaller, violation.rule))).toEqual([])
   },
 )
 

@@ -5,7 +5,7 @@ import { readStormWord, stormWord } from '../../../src/harness/fuzz/names.ts'
 import { runScenario } from '../../../src/harness/run/run.ts'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
-import { writeScenario } from '../../../src/harness/scenario/write.ts'
+import { serializeScenario } from '../../../src/harness/scenario/write.ts'
 
 const STORMS = { edition: '3.4', isBeyond: false } as const
 
@@ -29,7 +29,7 @@ test('another seed is another storm, the same seed the same', () => {
 test('a storm can be written as a story, which is the same history', () => {
   const storm = Simulation.start(stormOf(STORMS, '3'))
   storm.runUntil(storm.scenario.endsAt)
-  const { yaml, files } = writeScenario(storm.recorded())
+  const { yaml, files } = serializeScenario(storm.recorded())
 
   const read = parseScenario(yaml, { file: 'storm.yaml', read: (file) => files.get(file) })
   const again = Simulation.start(read)

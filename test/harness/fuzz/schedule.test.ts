@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
 import { STRIKES } from '../../../src/harness/fuzz/generators.ts'
-import { Dice } from '../../../src/harness/fuzz/prng-streams.ts'
+import { FuzzRandom } from '../../../src/harness/fuzz/prng-streams.ts'
 import { planStorm } from '../../../src/harness/fuzz/schedule.ts'
 
 const place = {
@@ -14,7 +14,7 @@ const place = {
   isQuick: false,
 } as const
 
-const planOf = (seed: number) => planStorm(new Dice(`${seed}`), place).steps
+const planOf = (seed: number) => planStorm(new FuzzRandom(`${seed}`), place).steps
 
 test('every fault of a storm has an end of its own, not later than that of the storm', () => {
   fc.assert(
@@ -34,7 +34,7 @@ test('a majority is never off, and no majority is cut off, unless a storm goes b
   const mostOff = (isBeyond: boolean): number =>
     Math.max(
       ...Array.from({ length: 200 }, (_, seed) => {
-        const { steps } = planStorm(new Dice(`${seed}`), { ...place, isBeyond })
+        const { steps } = planStorm(new FuzzRandom(`${seed}`), { ...place, isBeyond })
         const offs = steps.flatMap(({ at, does }) =>
           does.kind === 'crash' || does.kind === 'stop' || does.kind === 'pause'
             ? [{ at, until: at + (does.lastsUs ?? 0) }]
@@ -64,7 +64,7 @@ test('an election is struck only among three, and all are started again', () => 
   const starting = (machine: string) =>
     ({ kind: 'start', machine, program: 'etcd', env: {}, args: [] }) as const
   const three = { ...place, machines: ['m1', 'm2', 'm3'], starting, kinds: ['second-vote'] }
-  const plans = Array.from({ length: 40 }, (_, seed) => planStorm(new Dice(`${seed}`), three).steps)
+  const plans = Array.from({ length: 40 }, (_, seed) => planStorm(new FuzzRandom(`${seed}`), three).steps)
   const isStruck = (steps: (typeof plans)[number]) =>
     steps.some(({ does }) => does.kind === 'crash' && does.lastsUs === 1000)
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { judgeRun } from '../../../src/harness/run/run.ts'
-import { type Intervention, runScenario, Simulation, seconds } from '../../../src/index.ts'
+import { evaluateRun } from '../../../src/harness/run/run.ts'
+import { type Action, runScenario, Simulation, seconds } from '../../../src/index.ts'
 import { threeMachines } from './small-scenario.ts'
 
 const CRASH = { kind: 'crash', machine: 'm3', disk: 'kept' } as const
@@ -18,7 +18,7 @@ describe('what is applied', () => {
     run.apply(CRASH)
 
     expect(run.machines().map(({ power }) => power)).toEqual(['on', 'on', 'off'])
-    expect(run.interventions.map(({ at }) => at)).toEqual([seconds(10) + 1, seconds(10) + 1])
+    expect(run.actions.map(({ at }) => at)).toEqual([seconds(10) + 1, seconds(10) + 1])
     expect(run.now).toBe(seconds(10) + 1)
   })
 
@@ -30,7 +30,7 @@ describe('what is applied', () => {
     run.apply({ kind: 'boot', machine: 'm3' })
     run.plan(seconds(10), { kind: 'heal' })
 
-    expect(run.interventions.map(({ at }) => at - run.now)).toEqual([0, 0, 0])
+    expect(run.actions.map(({ at }) => at - run.now)).toEqual([0, 0, 0])
   })
 
   test('in a listener is done after the event, which the listener cannot pass', () => {
@@ -53,7 +53,7 @@ describe('what is applied', () => {
 
   test('is refused with every number that no story could hold, and nothing is done', () => {
     const run = begin(0)
-    const does: Intervention = {
+    const does: Action = {
       kind: 'reorder',
       from: 'm1',
       to: 'm2',
@@ -65,7 +65,7 @@ describe('what is applied', () => {
       [SimError: "perMillion" of reorder is 2000000: no whole number from 0 to 1000000. Write one, such as 50_000 for 5 %. [WORLD_BAD_NUMBER]
       "byUs" of reorder is 0.5: no whole number from 0 to 3153600000000000. Write one, such as ms(50). [WORLD_BAD_NUMBER]]
     `)
-    expect(run.interventions).toEqual([])
+    expect(run.actions).toEqual([])
   })
 })
 
@@ -85,7 +85,7 @@ describe('a run becomes a story', () => {
 
   test('unless something was done for which stories have no word', () => {
     const pinned = begin()
-    pinned.pinChance('boot-time m2', [1_000_000])
+    pinned.stubRandom('boot-time m2', [1_000_000])
     const other = begin().fork({ seed: 'other' })
     const forgetful = Simulation.start(threeMachines(), { keepSteps: false })
     forgetful.apply(CRASH)
@@ -109,7 +109,7 @@ describe('a run becomes a story', () => {
 
   test('and its command says so', () => {
     const run = begin()
-    const commandOf = (): string => judgeRun(run, run.runUntil(run.now)).command
+    const commandOf = (): string => evaluateRun(run, run.runUntil(run.now)).command
 
     const before = commandOf()
     run.apply(CRASH)

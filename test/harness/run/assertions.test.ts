@@ -123,7 +123,7 @@ describe('whoever leads', () => {
 
   test('is found when the step happens, and has a name for later', () => {
     const run = runScenario(threeMachines({ steps, expect: [{ by: '11s', leader: 'any' }] }))
-    const done = [...run.chronicle].flatMap(({ event }) =>
+    const done = [...run.trace].flatMap(({ event }) =>
       event.kind === 'action.applied' && event.does.kind !== 'boot' ? [event.does] : [],
     )
 
@@ -132,9 +132,9 @@ describe('whoever leads', () => {
       { kind: 'find', role: 'leader', name: 'old', machine: 'm1' },
       { kind: 'crash', machine: 'm1', disk: 'kept', id: 'old' },
     ])
-    expect(run.chronicle.at(run.chronicle.length)).toBeDefined()
+    expect(run.trace.at(run.trace.length)).toBeDefined()
     expect(
-      [...run.chronicle].some(
+      [...run.trace].some(
         ({ t, event }) => t === 16_000_000 && event.kind === 'machine.powered-on',
       ),
     ).toBe(true)

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import {
-  type BugSwitch,
+  type InjectedBug,
   type Invariant,
   type Program,
   runScenario,
@@ -8,7 +8,7 @@ import {
   scenario,
   seconds,
 } from '../../../src/index.ts'
-import type { Stamped } from '../../../src/world/runtime/trace-record.ts'
+import type { StampedEvent } from '../../../src/world/runtime/trace-record.ts'
 import { threeMachines } from './small-scenario.ts'
 
 interface Grown {
@@ -35,7 +35,7 @@ const counter: Program<{ count: number }> = {
   clone: (state) => ({ ...state }),
 }
 
-const staysSmall: Invariant<{ most: number }, Stamped<Grown>> = {
+const staysSmall: Invariant<{ most: number }, StampedEvent<Grown>> = {
   name: 'stays-small',
   claim: 'The count never passes 2.',
   kinds: ['counter.grew'],
@@ -92,7 +92,7 @@ test('a program of my own runs on a machine, and an invariant of my own holds it
 })
 
 /** Lets a candidate win with its own vote. */
-const oneIsEnough: BugSwitch = {
+const oneIsEnough: InjectedBug = {
   name: 'one-is-enough',
   replaces: 'goraft.quorum',
   story: 'A candidate takes itself for a majority.',

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { renderDivergence } from '../../../src/analysis/render/divergence.ts'
-import { repeatRun } from '../../../src/harness/run/determinism-check.ts'
-import { judgeRun, runScenario } from '../../../src/harness/run/run.ts'
+import { checkDeterminism } from '../../../src/harness/run/determinism-check.ts'
+import { evaluateRun, runScenario } from '../../../src/harness/run/run.ts'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { loadScenario } from '../../../src/node.ts'
 
@@ -13,18 +13,18 @@ function leakyRunner(): typeof runScenario {
   return (scenario, options) => {
     calls += 1
     const simulation = Simulation.start(scenario, options)
-    simulation.pinChance('boot-time m2', [1_000_000 + calls])
-    return judgeRun(simulation, simulation.runUntil(scenario.endsAt))
+    simulation.stubRandom('boot-time m2', [1_000_000 + calls])
+    return evaluateRun(simulation, simulation.runUntil(scenario.endsAt))
   }
 }
 
 test('a run that repeats itself is the same', () => {
-  expect(repeatRun(runScenario(story), {})).toEqual({ kind: 'same' })
+  expect(checkDeterminism(runScenario(story), {})).toEqual({ kind: 'same' })
 })
 
 test('a leak shows at the first event that differs', () => {
   const run = leakyRunner()
-  const repetition = repeatRun(run(story, {}), {}, run)
+  const repetition = checkDeterminism(run(story, {}), {}, run)
 
   expect(repetition.kind).toBe('diverged')
   if (repetition.kind !== 'diverged') return
@@ -43,7 +43,7 @@ test('a difference that no event tells of shows in the fingerprints', () => {
   const run = runScenario(story)
   const other = (): typeof run => ({ ...run, fingerprint: '0' })
 
-  expect(repeatRun(run, {}, other)).toEqual({
+  expect(checkDeterminism(run, {}, other)).toEqual({
     kind: 'unseen',
     first: run.fingerprint,
     second: '0',

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
 import { ms, seconds } from '../../../src/base/time.ts'
-import { judgeRun, runScenario } from '../../../src/harness/run/run.ts'
+import { evaluateRun, runScenario } from '../../../src/harness/run/run.ts'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import type { ScenarioInput } from '../../../src/harness/scenario/schema.ts'
@@ -40,7 +40,7 @@ describe('an expectation', () => {
   test('with `by` holds at the first moment at which all its claims are true', () => {
     const line = { by: '9s', leader: 'm1', followers: ['m2'] }
     const run = runScenario(scenario(input({ expect: [line] })))
-    const joined = [...run.chronicle].find(
+    const joined = [...run.trace].find(
       ({ event, machine }) => event.kind === 'raft.became-follower' && machine === 'm2',
     )
 
@@ -247,13 +247,13 @@ describe('a simulation', () => {
       const simulation = Simulation.start(built, options)
       simulation.runUntil(seconds(8))
       for (let count = 0; count < 2000; count += 1) simulation.apply({ kind: 'heal' })
-      return judgeRun(simulation, simulation.runUntil(built.endsAt))
+      return evaluateRun(simulation, simulation.runUntil(built.endsAt))
     })
 
     expect(short?.fingerprint).toBe(whole?.fingerprint)
     expect(short?.registry).toEqual(whole?.registry)
     expect([short?.diagnoses, short?.story]).toEqual([null, null])
-    expect(() => [...(short?.chronicle ?? [])]).toThrow('TRACE_NOT_RETAINED')
+    expect(() => [...(short?.trace ?? [])]).toThrow('TRACE_NOT_RETAINED')
     expect(short?.verdict).toEqual({
       kind: 'failed',
       reasons: [
@@ -267,7 +267,7 @@ describe('a simulation', () => {
   test('can be planned and pinned', () => {
     const simulation = Simulation.start(scenario(input()))
     simulation.plan(seconds(5), { kind: 'stop', machine: 'm2' })
-    simulation.pinChance('token discovery', [1])
+    simulation.stubRandom('token discovery', [1])
 
     simulation.runUntil(seconds(9))
 
@@ -322,11 +322,11 @@ test('mistakes of a scenario built in TypeScript name their place', () => {
 })
 
 describe('a block step', () => {
-  const blocked = { block: { from: 'm2', to: 'm1', port: 7001 } }
+  const blockedRun = { block: { from: 'm2', to: 'm1', port: 7001 } }
   const diagnosed = { at: '10s', diagnosis: 'firewall', on: 'm2' }
 
   test('is diagnosed as the firewall that it is', () => {
-    expect(judged(diagnosed, [{ at: '1s', do: blocked }])).toBe('holds')
+    expect(judged(diagnosed, [{ at: '1s', do: blockedRun }])).toBe('holds')
   })
 
   test('of another port, of the other direction or healed again is no diagnosis', () => {
@@ -334,7 +334,7 @@ describe('a block step', () => {
       [{ at: '1s', do: { block: { from: 'm2', to: 'm1', port: 7002 } } }],
       [{ at: '1s', do: { block: { from: 'm1', to: 'm2', port: 7001 } } }],
       [
-        { at: '1s', do: blocked },
+        { at: '1s', do: blockedRun },
         { at: '1500ms', do: 'heal' as const },
       ],
     ].map((steps) => judged(diagnosed, steps))
@@ -347,11 +347,11 @@ describe('a block step', () => {
   })
 
   test('is told again when it comes again', () => {
-    const steps = ['1s', '9s'].map((at) => ({ at, do: blocked }))
+    const steps = ['1s', '9s'].map((at) => ({ at, do: blockedRun }))
     const run = runScenario(scenario(input({ ends: '30s', steps })))
-    const barred = [...run.chronicle].filter(({ event }) => event.kind === 'dial.blocked')
+    const blocked = [...run.trace].filter(({ event }) => event.kind === 'dial.blocked')
 
-    expect(barred.map(({ machine }) => machine)).toEqual(['m2', 'm2'])
+    expect(blocked.map(({ machine }) => machine)).toEqual(['m2', 'm2'])
   })
 })
 

@@ -3,7 +3,7 @@ import { Ajv2020 } from 'ajv/dist/2020.js'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { scenarioJsonSchema } from '../../../src/harness/scenario/schema.ts'
-import { packagedScenarios, parseScenario, scenario } from '../../../src/node.ts'
+import { builtinScenarios, parseScenario, scenario } from '../../../src/node.ts'
 
 const fits = new Ajv2020({ strict: false, allErrors: true }).compile(scenarioJsonSchema())
 
@@ -15,7 +15,7 @@ function wrongIn(yaml: string): readonly string[] {
   return [...new Set(places)].sort()
 }
 
-test.each(packagedScenarios())('an editor has nothing against %s', (name) => {
+test.each(builtinScenarios())('an editor has nothing against %s', (name) => {
   const file = new URL(`../../../scenarios/${name}.yaml`, import.meta.url)
 
   expect(wrongIn(readFileSync(file, 'utf8'))).toEqual([])

@@ -251,9 +251,9 @@ describe('every kind of step has its intervention', () => {
         timeoutUs: 2_000_000,
       },
     ],
-  ])('%s', (step, intervention) => {
+  ])('%s', (step, action) => {
     const { steps } = parse(withStep(`{ at: 1s, do: ${step} }`))
 
-    expect(steps).toEqual([{ at: 1_000_000, does: [intervention] }])
+    expect(steps).toEqual([{ at: 1_000_000, does: [action] }])
   })
 })

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest'
-import { writeScenario } from '../../../src/harness/scenario/write.ts'
-import { loadScenario, packagedScenarios } from '../../../src/node.ts'
+import { serializeScenario } from '../../../src/harness/scenario/write.ts'
+import { loadScenario, builtinScenarios } from '../../../src/node.ts'
 import { meaningOf, readAgain } from './written.ts'
 
 describe('a written scenario', () => {
-  test.each(packagedScenarios())('is read as the same: %s', (name) => {
+  test.each(builtinScenarios())('is read as the same: %s', (name) => {
     const scenario = loadScenario(`scenarios/${name}.yaml`)
 
     expect(meaningOf(readAgain(scenario))).toEqual(meaningOf(scenario))
@@ -18,7 +18,7 @@ describe('a written scenario', () => {
     }))
     const long = { ...scenario, steps, expect: [] }
 
-    expect(writeScenario(long).yaml.length).toBeLessThan(10_000)
+    expect(serializeScenario(long).yaml.length).toBeLessThan(10_000)
     expect(readAgain(long).steps).toEqual(steps)
   })
 

@@ -1,5 +1,5 @@
 import { textOfBytes } from '../../../src/base/text/utf8.ts'
-import { writeScenario } from '../../../src/harness/scenario/write.ts'
+import { serializeScenario } from '../../../src/harness/scenario/write.ts'
 import { parseScenario, type Scenario } from '../../../src/index.ts'
 
 /** A scenario without what tells where it was read. */
@@ -22,7 +22,7 @@ export function meaningOf(scenario: Scenario) {
 
 /** The scenario that is read from what is written of another. */
 export function readAgain(scenario: Scenario): Scenario {
-  const { yaml, files } = writeScenario(scenario)
+  const { yaml, files } = serializeScenario(scenario)
   return parseScenario(yaml, {
     file: 'again.yaml',
     read: (name) => {

@@ -4,7 +4,7 @@ import { seconds } from '../../../src/base/time.ts'
 import {
   AVAILABILITY_LIMIT,
   delayAfterCheck,
-  MOST_ATTEMPTS,
+  MAX_ATTEMPTS,
   pauseAfterAttempt,
 } from '../../../src/machine/cloudinit/retry.ts'
 
@@ -44,7 +44,7 @@ test('the search ends after exactly five minutes, however often it was looked', 
 })
 
 test('a fetch sleeps 51.3 s in all: 100 ms, twice as long each time, at most 5 s', () => {
-  const pauses = Array.from({ length: MOST_ATTEMPTS }, (_, at) => pauseAfterAttempt(at + 1))
+  const pauses = Array.from({ length: MAX_ATTEMPTS }, (_, at) => pauseAfterAttempt(at + 1))
 
   expect(pauses.slice(0, 8).map((pause) => pause / 1_000_000)).toEqual([
     0.1, 0.2, 0.4, 0.8, 1.6, 3.2, 5, 5,

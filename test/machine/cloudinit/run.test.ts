@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
 import type { JournalLine } from '../../../src/sim/host/event.ts'
-import { type DatasourceBlueprint, DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
+import { type DatasourceConfig, DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
 import { World } from '../../../src/world/runtime/world.ts'
 import { Notes } from '../../etcd/v04/lab.ts'
 import { USER_DATA } from '../../support/seed-document.ts'
@@ -15,7 +15,7 @@ const WRITING = {
 }
 
 /** One machine that boots at once and has these datasources; nothing is random about its boot. */
-function boot(...datasources: readonly DatasourceBlueprint[]) {
+function boot(...datasources: readonly DatasourceConfig[]) {
   const notes = new Notes()
   const machine = {
     name: 'm1',
@@ -28,7 +28,7 @@ function boot(...datasources: readonly DatasourceBlueprint[]) {
     datasources,
   }
   const network = { ...DEFAULT_NETWORK, bootTime: { from: seconds(1), to: seconds(1) } }
-  const blueprint = {
+  const worldConfig = {
     edition: '0.4',
     seed: 's',
     startUs: 1_407_628_800_000_000,
@@ -42,7 +42,7 @@ function boot(...datasources: readonly DatasourceBlueprint[]) {
     steps: [],
     bugs: [],
   } as const
-  return { world: World.create(blueprint, notes), notes }
+  return { world: World.create(worldConfig, notes), notes }
 }
 
 /** Lines of a source with their seconds, coreos-cloudinit's without the log time. */

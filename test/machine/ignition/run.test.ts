@@ -3,8 +3,8 @@ import { seconds } from '../../../src/base/time.ts'
 import { runButane } from '../../../src/machine/ignition/butane.ts'
 import type { JournalLine } from '../../../src/sim/host/event.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
-import type { Intervention } from '../../../src/world/runtime/action.ts'
-import { type DatasourceBlueprint, DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
+import type { Action } from '../../../src/world/runtime/action.ts'
+import { type DatasourceConfig, DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
 import { erase } from '../../../src/world/runtime/programs.ts'
 import { World } from '../../../src/world/runtime/world.ts'
 import { Notes } from '../../etcd/v04/lab.ts'
@@ -37,8 +37,8 @@ const STAND_IN: Program<{ readonly kind: 'up' }> = {
 }
 
 interface Boot {
-  readonly source?: Partial<DatasourceBlueprint>
-  readonly steps?: readonly { readonly at: number; readonly does: Intervention }[]
+  readonly source?: Partial<DatasourceConfig>
+  readonly steps?: readonly { readonly at: number; readonly does: Action }[]
 }
 
 function boot(userData: string, { source = {}, steps = [] }: Boot = {}) {

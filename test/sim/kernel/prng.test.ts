@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
-import { Chance } from '../../../src/sim/kernel/prng.ts'
+import { Prng } from '../../../src/sim/kernel/prng.ts'
 
 const seed = fc.string({ minLength: 1 })
 const name = fc.constantFrom(
@@ -11,7 +11,7 @@ const name = fc.constantFrom(
   'peer-order m3',
 )
 
-function drawMany(chance: Chance, stream: string, count: number): number[] {
+function drawMany(chance: Prng, stream: string, count: number): number[] {
   const number = chance.stream(stream)
   return Array.from({ length: count }, () => chance.next32(number))
 }
@@ -30,11 +30,11 @@ describe('a stream', () => {
   test('draws the same from the same seed and name, and else different numbers', () => {
     fc.assert(
       fc.property(seed, seed, name, name, (one, other, left, right) => {
-        const drawn = drawMany(new Chance(one), left, 4)
+        const drawn = drawMany(new Prng(one), left, 4)
 
-        expect(drawMany(new Chance(one), left, 4)).toEqual(drawn)
-        if (one !== other) expect(drawMany(new Chance(other), left, 4)).not.toEqual(drawn)
-        if (left !== right) expect(drawMany(new Chance(one), right, 4)).not.toEqual(drawn)
+        expect(drawMany(new Prng(one), left, 4)).toEqual(drawn)
+        if (one !== other) expect(drawMany(new Prng(other), left, 4)).not.toEqual(drawn)
+        if (left !== right) expect(drawMany(new Prng(one), right, 4)).not.toEqual(drawn)
       }),
     )
   })
@@ -44,7 +44,7 @@ describe('a stream', () => {
 
     fc.assert(
       fc.property(seed, draws, (text, list) => {
-        const chance = new Chance(text)
+        const chance = new Prng(text)
         const drawn = new Map<string, number[]>()
         for (const [stream, isNarrow] of list) {
           const number = chance.stream(stream)
@@ -53,7 +53,7 @@ describe('a stream', () => {
         }
 
         for (const [stream, values] of drawn) {
-          const alone = new Chance(text)
+          const alone = new Prng(text)
           const number = alone.stream(stream)
           const kinds = list.filter(([other]) => other === stream).map(([, isNarrow]) => isNarrow)
           const again = kinds.map((isNarrow) =>
@@ -67,18 +67,18 @@ describe('a stream', () => {
   })
 
   test('can be one of thousands', () => {
-    const chance = new Chance('many')
+    const chance = new Prng('many')
     const names = Array.from({ length: 3000 }, (_, position) => `stream ${position}`)
     const first = names.map((stream) => chance.next32(chance.stream(stream)))
 
-    const alone = names.map((stream) => drawMany(new Chance('many'), stream, 1)[0])
+    const alone = names.map((stream) => drawMany(new Prng('many'), stream, 1)[0])
 
     expect(first).toEqual(alone)
     expect(new Set(first).size).toBeGreaterThan(2990)
   })
 
   test('keeps what it draws from version to version', () => {
-    const chance = new Chance('1')
+    const chance = new Prng('1')
     const stream = chance.stream('latency m1->m2')
     const wide = chance.stream('retry-interval m1')
 
@@ -110,7 +110,7 @@ describe('a range', () => {
 
     fc.assert(
       fc.property(seed, bound, bound, (text, one, other) => {
-        const chance = new Chance(text)
+        const chance = new Prng(text)
         const low = Math.min(one, other)
         const high = Math.max(one, other)
         const stream = chance.stream('s')
@@ -124,7 +124,7 @@ describe('a range', () => {
   })
 
   test('of one value gives it, and still counts', () => {
-    const chance = new Chance('x')
+    const chance = new Prng('x')
 
     expect(chance.between(chance.stream('s'), 7, 7)).toBe(7)
     expect(chance.draws).toBe(1)
@@ -132,7 +132,7 @@ describe('a range', () => {
 
   test('is drawn from evenly: chi-square, narrow, middling and wide', () => {
     for (const span of [2, 10, 256, 2 ** 17, 2 ** 40]) {
-      const chance = new Chance(`chi ${span}`)
+      const chance = new Prng(`chi ${span}`)
       const stream = chance.stream('s')
       const bins = Math.min(span, 256)
       const counts = new Array<number>(bins).fill(0)
@@ -152,7 +152,7 @@ describe('a range', () => {
   })
 
   test('that is empty, too wide or no range is a broken promise', () => {
-    const chance = new Chance('x')
+    const chance = new Prng('x')
     const stream = chance.stream('s')
 
     for (const [low, high] of [
@@ -165,8 +165,8 @@ describe('a range', () => {
   })
 
   test('neighbouring seeds, streams and draws are not correlated', () => {
-    const chance = new Chance('7')
-    const other = new Chance('8')
+    const chance = new Prng('7')
+    const other = new Prng('8')
     const left = drawMany(chance, 'latency m1->m2', 20_000)
     const pairs = [
       [left, drawMany(chance, 'latency m1->m3', 20_000)],
@@ -186,11 +186,11 @@ describe('a range', () => {
 
 describe('pins', () => {
   test('are handed out one after the other, and drawing goes on where it would have been', () => {
-    const free = new Chance('s')
+    const free = new Prng('s')
     const freely = free.stream('a')
     const drawn = [0, 1, 2, 3, 4].map(() => free.between(freely, 0, 1_000_000))
 
-    const chance = new Chance('s')
+    const chance = new Prng('s')
     chance.pin('a', [11, 22])
     chance.pin('a', [33])
     const stream = chance.stream('a')
@@ -201,8 +201,8 @@ describe('pins', () => {
   })
 
   test('touch no other stream, and add up when some are used already', () => {
-    const chance = new Chance('s')
-    const free = new Chance('s')
+    const chance = new Prng('s')
+    const free = new Prng('s')
     const [a, b] = [chance.stream('a'), chance.stream('b')]
     chance.pin('a', [1, 2])
 
@@ -215,7 +215,7 @@ describe('pins', () => {
 
   test('outside the range drawn from are a mistake that names the stream', () => {
     for (const value of [-1, 10, 0.5, Number.NaN]) {
-      const chance = new Chance('s')
+      const chance = new Prng('s')
       chance.pin('latency m1->m2', [value])
 
       const said = codeOf(() => chance.between(chance.stream('latency m1->m2'), 0, 9))
@@ -231,7 +231,7 @@ describe('pins', () => {
 
 describe('a seed', () => {
   test('that is empty is a mistake', () => {
-    expect(codeOf(() => new Chance(''))).toBe(
+    expect(codeOf(() => new Prng(''))).toBe(
       'The seed is empty. Give any other text, for example seed: "1". [PRNG_MISSING_SEED]',
     )
   })
@@ -241,7 +241,7 @@ describe('a clone', () => {
   test('draws as its origin would have, with its pins, and neither disturbs the other', () => {
     fc.assert(
       fc.property(seed, fc.nat({ max: 5 }), fc.array(name), (text, pinned, before) => {
-        const chance = new Chance(text)
+        const chance = new Prng(text)
         chance.pin('a', [1, 2, 3, 4, 5].slice(0, pinned))
         for (const stream of before) chance.next32(chance.stream(stream))
         chance.between(chance.stream('a'), 0, 9)
@@ -259,9 +259,9 @@ describe('a clone', () => {
   })
 
   test('may be pinned without its origin', () => {
-    const chance = new Chance('s')
+    const chance = new Prng('s')
     const copy = chance.clone()
-    const free = new Chance('s')
+    const free = new Prng('s')
 
     copy.pin('a', [5])
 

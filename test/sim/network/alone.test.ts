@@ -42,10 +42,10 @@ const answerer: Program<null> = {
 function packetsOfTenAnswers(connection: string): number {
   const tape = new Tape()
   const machines = [toyMachine('a', '10.0.0.1'), toyMachine('b', '10.0.0.2')]
-  const blueprint = { seed: 'alone', startUs: 0, network: DEFAULT_NETWORK, machines } as const
+  const worldConfig = { seed: 'alone', startUs: 0, network: DEFAULT_NETWORK, machines } as const
   const rest = { edition: '3.4', discovery: null, steps: [], bugs: [] } as const
   const programs = [erase(asker), erase(answerer)]
-  const world = World.create({ ...blueprint, ...rest }, tape, { programs })
+  const world = World.create({ ...worldConfig, ...rest }, tape, { programs })
   world.apply({ kind: 'start', machine: 'b', program: 'answerer', env: {}, args: [] })
   world.runUntil(ms(50))
   world.apply({ kind: 'start', machine: 'a', program: 'asker', env: {}, args: [connection] })

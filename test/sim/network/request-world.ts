@@ -1,8 +1,8 @@
 import { ms, NEVER } from '../../../src/base/time.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
 import type { ConnectionFailure, ExchangeId } from '../../../src/sim/network/http.ts'
-import type { Intervention } from '../../../src/world/runtime/action.ts'
-import { type Blueprint, DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
+import type { Action } from '../../../src/world/runtime/action.ts'
+import { type WorldConfig, DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
 import { erase } from '../../../src/world/runtime/programs.ts'
 import { World } from '../../../src/world/runtime/world.ts'
 import { Tape, toyMachine } from '../../world/runtime/toy.ts'
@@ -84,7 +84,7 @@ export class AskingWorld {
   readonly world: World
 
   constructor(seed = 'asking') {
-    const blueprint: Blueprint = {
+    const worldConfig: WorldConfig = {
       edition: '0.4',
       seed,
       startUs: 0,
@@ -95,11 +95,11 @@ export class AskingWorld {
       bugs: [],
     }
     const programs = [erase(asker), erase(answerer)]
-    this.world = World.create(blueprint, this.tape, { programs })
+    this.world = World.create(worldConfig, this.tape, { programs })
   }
 
-  do(...interventions: readonly Intervention[]): this {
-    for (const intervention of interventions) this.world.apply(intervention)
+  do(...actions: readonly Action[]): this {
+    for (const action of actions) this.world.apply(action)
     return this
   }
 
@@ -108,8 +108,8 @@ export class AskingWorld {
     return this.do({ kind: 'start', machine: 'a', program: 'answerer', env: {}, args })
   }
 
-  asking(target = '10.0.0.1', patience: 'patient' | '' = ''): this {
-    const args = [target, patience]
+  asking(target = '10.0.0.1', timeout: 'patient' | '' = ''): this {
+    const args = [target, timeout]
     return this.do({ kind: 'start', machine: 'b', program: 'asker', env: {}, args })
   }
 

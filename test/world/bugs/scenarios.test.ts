@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { breachesOf, runOut, sayRule } from '../../../src/harness/explore/failure.ts'
+import { violationsOf, runOut, sayRule } from '../../../src/harness/explore/failure.ts'
 import { decisionsIn } from '../../../src/harness/explore/scenario-size.ts'
 import { loadScenario } from '../../../src/load-scenario.ts'
 import { BUG_NAMES } from '../../../src/world/bugs/registry.ts'
@@ -9,8 +9,8 @@ test.each(BUG_NAMES)(
   (name) => {
     const story = loadScenario(`scenarios/bugs/${name}.yaml`)
 
-    const broken = breachesOf(runOut(story, [])).map(({ rule }) => sayRule(rule))
-    const twin = breachesOf(runOut({ ...story, bugs: [] }, []))
+    const broken = violationsOf(runOut(story, [])).map(({ rule }) => sayRule(rule))
+    const twin = violationsOf(runOut({ ...story, bugs: [] }, []))
 
     expect(story.bugs).toEqual([name])
     expect(broken).toContain(story.fails)

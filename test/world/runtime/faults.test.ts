@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { IDLE_34 } from '../../../scripts/bench/idle-34.ts'
 import { minutes, ms, seconds } from '../../../src/base/time.ts'
 import { wallClockAt } from '../../../src/sim/kernel/clock.ts'
-import type { Fault, Intervention } from '../../../src/world/runtime/action.ts'
+import type { Fault, Action } from '../../../src/world/runtime/action.ts'
 import { hostsOf, intervene } from '../../../src/world/runtime/actions/registry.ts'
 import { REAL_RULES } from '../../../src/world/runtime/bug-hooks.ts'
 import { DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
@@ -23,7 +23,7 @@ class Ground {
   readonly core: Core
 
   constructor() {
-    const blueprint = {
+    const worldConfig = {
       edition: '3.4',
       seed: 'faults',
       startUs: 0,
@@ -33,7 +33,7 @@ class Ground {
       steps: [],
       bugs: [],
     } as const
-    this.core = new Core(blueprint, DEAF, {
+    this.core = new Core(worldConfig, DEAF, {
       programs: programTable(REAL_RULES, []),
       makeHost: (core, process, row) => new ProcessHost(core, process, row),
     })
@@ -46,8 +46,8 @@ class Ground {
     this.core.moveTo(until)
   }
 
-  do(...interventions: readonly Intervention[]): void {
-    for (const does of interventions) intervene(this.core, does)
+  do(...actions: readonly Action[]): void {
+    for (const does of actions) intervene(this.core, does)
   }
 
   /** All that faults change, but for what clocks show. */
@@ -127,7 +127,7 @@ const KINDS: {
 /** Few distinct times: ends that meet are where sums go wrong. */
 const moment = fc.nat({ max: 9 }).map(seconds)
 const name = fc.constantFrom(undefined, 'x', 'y')
-const act: fc.Arbitrary<Intervention> = fc.oneof(
+const act: fc.Arbitrary<Action> = fc.oneof(
   fc.constant({ kind: 'heal' } as const),
   fc.constantFrom('x', 'y').map((id) => ({ kind: 'heal', id }) as const),
   fc.record({ kind: fc.constantFrom('boot', 'resume', 'reboot'), machine: host } as const),

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { ms, seconds } from '../../../src/base/time.ts'
 import { compile } from '../../../src/harness/run/compile.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
-import type { Intervention } from '../../../src/world/runtime/action.ts'
+import type { Action } from '../../../src/world/runtime/action.ts'
 import { World } from '../../../src/world/runtime/world.ts'
 import { TOKEN, USER_DATA } from '../../support/seed-document.ts'
 import { freezeAll, sharedBetween } from './shared.ts'
@@ -36,7 +36,7 @@ function etcdWorld(): World {
   return world
 }
 
-function write(second: number): Intervention {
+function write(second: number): Action {
   return {
     kind: 'request',
     id: `${second}`,
@@ -98,7 +98,7 @@ test('whatever is done to a fork, its original goes on as if there were none', (
   fork.apply({ kind: 'crash', machine: 'm2', disk: 'wiped' })
   fork.apply({ kind: 'skew', machine: 'm3', byUs: seconds(-60), driftPpm: -9000 })
   fork.apply({ kind: 'discovery', state: 'unknown-host' })
-  fork.pinChance('election-timeout m1', [200_000, 200_000])
+  fork.stubRandom('election-timeout m1', [200_000, 200_000])
   fork.apply({ kind: 'boot', machine: 'm2' })
   fork.runUntil(seconds(50))
   world.runUntil(seconds(40))

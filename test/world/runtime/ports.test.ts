@@ -3,7 +3,7 @@ import { seconds } from '../../../src/base/time.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
 import { erase } from '../../../src/world/runtime/programs.ts'
 import { World } from '../../../src/world/runtime/world.ts'
-import { Tape, TOYS, told, toyBlueprint } from './toy.ts'
+import { Tape, TOYS, told, toyWorldConfig } from './toy.ts'
 
 /** Opens the ports of its arguments one after the other, and tells what came of it. */
 const opener: Program<{ readonly count: number }> = {
@@ -20,7 +20,7 @@ const opener: Program<{ readonly count: number }> = {
 
 class Ports {
   private readonly tape = new Tape()
-  private readonly world = World.create(toyBlueprint('s'), this.tape, {
+  private readonly world = World.create(toyWorldConfig('s'), this.tape, {
     programs: [...TOYS, erase(opener)],
   })
 
@@ -32,8 +32,8 @@ class Ports {
     return last?.results ?? []
   }
 
-  do(intervention: Parameters<World['apply']>[0]): this {
-    this.world.apply(intervention)
+  do(action: Parameters<World['apply']>[0]): this {
+    this.world.apply(action)
     return this
   }
 }

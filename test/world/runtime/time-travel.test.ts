@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
 import { type ForkableSink, Stepper } from '../../../src/world/runtime/time-travel.ts'
-import type { Stamped } from '../../../src/world/runtime/trace-record.ts'
+import type { StampedEvent } from '../../../src/world/runtime/trace-record.ts'
 import { DEAF, toyWorld } from './toy.ts'
 
 /** Counts what it is told. */
 class Count implements ForkableSink {
   told = 0
   toldSinceFork = 0
-  emit(_: Stamped): void {
+  emit(_: StampedEvent): void {
     this.told += 1
     this.toldSinceFork += 1
   }

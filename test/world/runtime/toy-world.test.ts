@@ -5,7 +5,7 @@ import { TORN_RECORD } from '../../../src/sim/host/disk.ts'
 import { erase } from '../../../src/world/runtime/programs.ts'
 import { World } from '../../../src/world/runtime/world.ts'
 import { FanOut } from '../../../src/world/trace/fan-out.ts'
-import { DEAF, leaky, Tape, TOYS, told, toyBlueprint, toyWorld } from './toy.ts'
+import { DEAF, leaky, Tape, TOYS, told, toyWorldConfig, toyWorld } from './toy.ts'
 
 test('the same seed gives the same fingerprint, another seed another one', () => {
   const prints = ['s', 's', 't'].map((seed) => {
@@ -163,7 +163,7 @@ test.each([
   ['Date.now', () => Number(process.hrtime.bigint() % 1000n) + (Date.now() % 7)],
 ])('a program that reads %s is caught by running twice', (_, readOutside) => {
   const prints = [1, 2].map(() => {
-    const world = World.create(toyBlueprint('s'), DEAF, {
+    const world = World.create(toyWorldConfig('s'), DEAF, {
       programs: [...TOYS, erase(leaky(readOutside))],
     })
     world.apply({ kind: 'start', machine: 'a', program: 'leaky', env: {}, args: [] })
@@ -230,12 +230,12 @@ test('what a predicate throws leaves no early stop behind', () => {
 })
 
 test('more machines than links have numbers for are refused', () => {
-  const blueprint = toyBlueprint('s')
-  const machines = Array.from({ length: 4095 }, () => blueprint.machines)
+  const worldConfig = toyWorldConfig('s')
+  const machines = Array.from({ length: 4095 }, () => worldConfig.machines)
     .flat()
     .slice(0, 4095)
 
-  expect(() => World.create({ ...blueprint, machines }, DEAF)).toThrow(
+  expect(() => World.create({ ...worldConfig, machines }, DEAF)).toThrow(
     '4095 machines are more than one network has numbers for.',
   )
 })

@@ -3,21 +3,21 @@ import type { Program, ProgramInput } from '../../../src/sim/host/program.ts'
 import type { System } from '../../../src/sim/host/system.ts'
 import type { ExchangeId } from '../../../src/sim/network/http.ts'
 import {
-  type Blueprint,
+  type WorldConfig,
   DEFAULT_NETWORK,
-  type MachineBlueprint,
+  type MachineConfig,
 } from '../../../src/world/runtime/config.ts'
 import { erase } from '../../../src/world/runtime/programs.ts'
-import type { Stamped, WorldSink } from '../../../src/world/runtime/trace-record.ts'
+import type { StampedEvent, WorldSink } from '../../../src/world/runtime/trace-record.ts'
 import { World } from '../../../src/world/runtime/world.ts'
 
 /** Remembers everything a world tells. */
 export class Tape implements WorldSink {
-  readonly events: Stamped[] = []
+  readonly events: StampedEvent[] = []
   packets = 0
   /** Of all bodies together. */
   bytes = 0
-  emit(event: Stamped): void {
+  emit(event: StampedEvent): void {
     this.events.push(event)
   }
   routine(): void {}
@@ -164,7 +164,7 @@ export const leaky = (readOutside: () => number): Program<{ readonly leaks: true
 export const TOYS = [erase(echo), erase(pinger), erase(counter)]
 
 /** A bare host of a toy world. */
-export function toyMachine(name: string, ip: string): MachineBlueprint {
+export function toyMachine(name: string, ip: string): MachineConfig {
   return {
     name,
     machineId: '0'.repeat(32),
@@ -178,7 +178,7 @@ export function toyMachine(name: string, ip: string): MachineBlueprint {
 }
 
 /** Three hosts: an echo, a pinger over a flaky link, a counter. */
-export function toyBlueprint(seed: string): Blueprint {
+export function toyWorldConfig(seed: string): WorldConfig {
   const start = (machine: string, program: string) =>
     ({ at: 0, does: { kind: 'start', machine, program, env: {}, args: [] } }) as const
   return {
@@ -214,7 +214,7 @@ export function toyWorld(
   sink: WorldSink,
   extra: readonly Program<never>[] = [],
 ): World {
-  return World.create(toyBlueprint(seed), sink, { programs: [...TOYS, ...extra.map(erase)] })
+  return World.create(toyWorldConfig(seed), sink, { programs: [...TOYS, ...extra.map(erase)] })
 }
 
 /** Events of a kind, without their stamps. */

@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import type { Intervention } from '../../../src/world/runtime/action.ts'
+import type { Action } from '../../../src/world/runtime/action.ts'
 import type { Recorded, TraceEvent } from '../../../src/world/trace/event.ts'
 import { EVENT_KINDS, type FieldType, fieldsOf } from '../../../src/world/trace/event-schema.ts'
 
@@ -11,7 +11,7 @@ const text = fc.oneof(
   fc.string({ unit: 'binary', maxLength: 12 }),
 )
 
-const interventions: readonly Intervention[] = [
+const actions: readonly Action[] = [
   { kind: 'boot', machine: 'm1' },
   { kind: 'heal' },
   { kind: 'partition', groups: [['m1', 'discovery'], ['m2']] },
@@ -50,7 +50,7 @@ function fieldArbitrary(field: string, type: FieldType): fc.Arbitrary<unknown> {
     case 'record':
       return fc.record({ key: text, suggestion: fc.option(text) }, { noNullPrototype: true })
     case 'object':
-      return fc.constantFrom(...interventions)
+      return fc.constantFrom(...actions)
   }
 }
 

@@ -1,4 +1,4 @@
-import type { DialBarred } from '../../../sim/network/event.ts'
+import type { DialBlocked } from '../../../sim/network/event.ts'
 import type { Recorded } from '../../../world/trace/event.ts'
 
 /** A machine dialled the peer address of another one and had no way to it. */
@@ -9,7 +9,7 @@ export interface BlockedPeer {
   readonly owner: string
   /** `host:port`. */
   readonly address: string
-  readonly why: DialBarred['why']
+  readonly why: DialBlocked['why']
   /** Numbers of the events that show it, rising: the address was given out, then dialled. */
   readonly evidence: readonly number[]
 }
@@ -17,7 +17,7 @@ export interface BlockedPeer {
 /** Every dial to a peer address that cannot be reached from where it was dialled, in order. */
 export function blockedPeers(events: readonly Recorded[]): readonly BlockedPeer[] {
   const givenOut = new Map<string, number>()
-  const barred: BlockedPeer[] = []
+  const blocked: BlockedPeer[] = []
   for (const { machine, seq, event } of events) {
     for (const address of peerAddressesIn(event)) {
       if (!givenOut.has(address)) givenOut.set(address, seq)
@@ -26,9 +26,9 @@ export function blockedPeers(events: readonly Recorded[]): readonly BlockedPeer[
     const since = givenOut.get(event.address)
     if (since === undefined) continue
     const { to: owner, why } = event
-    barred.push({ machine, owner, address: event.address, why, evidence: [since, seq] })
+    blocked.push({ machine, owner, address: event.address, why, evidence: [since, seq] })
   }
-  return barred
+  return blocked
 }
 
 function peerAddressesIn(event: Recorded['event']): readonly string[] {

@@ -1,6 +1,6 @@
 import type { SimTime } from '../../../base/time.ts'
-import type { Edition } from '../../../base/version.ts'
-import type { BarredWhy } from '../../../sim/network/event.ts'
+import type { EtcdVersion } from '../../../base/version.ts'
+import type { BlockReason } from '../../../sim/network/event.ts'
 import type { TraceEvent } from '../../../world/trace/event.ts'
 import type {
   ClientRequest,
@@ -50,7 +50,7 @@ type List<T> = T extends readonly (infer E)[] ? E[] : never
 
 /** A situation in the making, with what only its making needs. */
 export interface FactsBuilder {
-  readonly edition: Edition
+  readonly edition: EtcdVersion
   readonly starts: Start[]
   readonly startupFailures: List<RunFacts['startupFailures']>
   readonly lists: Map<string, Map<string, Listed>>
@@ -79,7 +79,7 @@ export interface FactsBuilder {
   readonly flaws: List<RunFacts['flaws']>
   slowWrite: RunFacts['slowWrite']
   wroteAt: SimTime
-  readonly barred: Map<string, ReadonlyMap<string, Fact & { readonly why: BarredWhy }>>
+  readonly blocked: Map<string, ReadonlyMap<string, Fact & { readonly why: BlockReason }>>
   readonly overloaded: Map<string, Fact>
   /** By machine: when it went on after its last pause. */
   readonly resumed: Map<string, SimTime>
@@ -103,7 +103,7 @@ export interface FactsBuilder {
 }
 
 /** Nothing has happened yet. */
-export function createFactsBuilder(edition: Edition): FactsBuilder {
+export function createFactsBuilder(edition: EtcdVersion): FactsBuilder {
   return {
     edition,
     starts: [],
@@ -132,7 +132,7 @@ export function createFactsBuilder(edition: Edition): FactsBuilder {
     flaws: [],
     slowWrite: null,
     wroteAt: 0,
-    barred: new Map(),
+    blocked: new Map(),
     overloaded: new Map(),
     resumed: new Map(),
     moved: new Map(),
@@ -162,28 +162,28 @@ export function memberOn(
 /** Notes the end of an etcd, once. */
 export function endStart(builder: FactsBuilder, start: Start, end: End): void {
   start.end ??= end
-  const { machine, lineage } = start
+  const { machine, clusterId } = start
   const others = (builder.running.get(machine) ?? []).filter((one) => one !== start)
   builder.running.set(machine, others)
-  const known = builder.leaders.get(lineage)
+  const known = builder.leaders.get(clusterId)
   if (known?.machine !== machine) return
-  builder.leaders.set(lineage, { ...known, at: end.at, seq: end.seq, machine: null })
+  builder.leaders.set(clusterId, { ...known, at: end.at, seq: end.seq, machine: null })
 }
 
 /** Puts a member on the list of the cluster that a member tells of. */
 export function takeOn(
   builder: FactsBuilder,
-  { lineage, machine, id: ownId }: Start,
+  { clusterId, machine, id: ownId }: Start,
   fact: Fact,
   [id, url]: readonly [string, string],
 ): void {
-  if (lineage === '') return
-  const list = builder.lists.get(lineage) ?? new Map<string, Listed>()
-  builder.lists.set(lineage, list)
+  if (clusterId === '') return
+  const list = builder.lists.get(clusterId) ?? new Map<string, Listed>()
+  builder.lists.set(clusterId, list)
   const known = list.get(id)
   // A log that is read again tells all its changes again. Ids of 3.4 never return; names of 0.4 do,
   // and the leader is the first to know.
-  const isBack = builder.edition === '0.4' && builder.leaders.get(lineage)?.machine === machine
+  const isBack = builder.edition === '0.4' && builder.leaders.get(clusterId)?.machine === machine
   if (known === undefined || (known.removed !== null && isBack)) {
     list.set(id, { ...fact, id, url, removed: null })
   } else if (builder.edition === '0.4' && id === ownId && url !== '') known.url = url
@@ -197,14 +197,14 @@ export function takeOff(
   name: string,
 ): void {
   const own = memberOn(builder, machine, name)
-  const listed = builder.lists.get(own?.lineage ?? '')?.get(id)
+  const listed = builder.lists.get(own?.clusterId ?? '')?.get(id)
   if (own === undefined || listed === undefined || listed.removed !== null) return
-  if (builder.edition === '0.4' && builder.leaders.get(own.lineage)?.machine !== machine) return
+  if (builder.edition === '0.4' && builder.leaders.get(own.clusterId)?.machine !== machine) return
   listed.removed = { at, seq, by: machine }
   if (own.config.traits.includes('forced')) return
   for (const starts of builder.running.values()) {
     for (const start of starts) {
-      if (start.id === id && start.lineage === own.lineage) builder.toEnd.add(start)
+      if (start.id === id && start.clusterId === own.clusterId) builder.toEnd.add(start)
     }
   }
 }

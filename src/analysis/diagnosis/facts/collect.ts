@@ -1,5 +1,5 @@
 import { seconds } from '../../../base/time.ts'
-import type { Intervention } from '../../../world/runtime/action.ts'
+import type { Action } from '../../../world/runtime/action.ts'
 import type { Recorded, TraceEvent } from '../../../world/trace/event.ts'
 import { isEtcd } from '../../../world/trace/is-etcd.ts'
 import { isOneOf } from '../one-of.ts'
@@ -45,7 +45,7 @@ export const toRunFacts = (
 })
 
 /** Reads and writes of keys mend nothing and break nothing. */
-export const isUse = (does: Intervention): boolean =>
+export const isUse = (does: Action): boolean =>
   isOneOf(does.kind, 'relay', 'hang-up', 'bug') ||
   (does.kind === 'etcdctl' && !does.args.includes('member')) ||
   (does.kind === 'request' && does.url.includes('/v2/keys'))
@@ -56,9 +56,9 @@ const LINK_FAULTS: ReadonlySet<string> = new Set([
 const OTHER_FAULTS: ReadonlySet<string> = new Set(['discovery', 'host', 'firewall', 'slow-disk'])
 const ENDING: ReadonlySet<string> = new Set(['stop', 'reboot', 'crash'])
 
-function intervene(builder: FactsBuilder, does: Intervention, fact: MachineFact): void {
+function intervene(builder: FactsBuilder, does: Action, fact: MachineFact): void {
   if (!isUse(does)) builder.touchedAt = fact.at
-  if (does.kind === 'firewall' && does.action === 'open') builder.barred.clear()
+  if (does.kind === 'firewall' && does.action === 'open') builder.blocked.clear()
   if (does.kind === 'bug') builder.planted.push(does.name)
   noteCommand(builder, does, fact)
   noteDisk(builder, does, fact)
@@ -93,12 +93,12 @@ function keepFaults(
   isKept: (fault: RunFacts['faults'][number]['does']) => boolean,
 ) {
   builder.faults = builder.faults.filter(({ does }) => isKept(does))
-  builder.barred.clear()
+  builder.blocked.clear()
   // The next packet tells that a link works again, and there may be none.
   if (!builder.faults.some(({ does }) => LINK_FAULTS.has(does.kind))) builder.cut.clear()
 }
 
-function noteDisk(builder: FactsBuilder, does: Intervention, { at, seq }: MachineFact): void {
+function noteDisk(builder: FactsBuilder, does: Action, { at, seq }: MachineFact): void {
   if (does.kind === 'restore-disk') builder.odd.set(does.machine, { at, seq, of: does.of })
   if (does.kind === 'damage-disk') builder.odd.set(does.machine, { at, seq, of: null })
   if (does.kind === 'wipe') builder.odd.delete(does.machine)
@@ -107,7 +107,7 @@ function noteDisk(builder: FactsBuilder, does: Intervention, { at, seq }: Machin
 
 function powerOff(builder: FactsBuilder, { at, seq, machine }: MachineFact): void {
   for (const start of [...(builder.running.get(machine) ?? [])]) {
-    endStart(builder, start, { at, seq, code: null, isMeant: true })
+    endStart(builder, start, { at, seq, code: null, violationExpected: true })
   }
   builder.byHand.delete(machine)
   builder.down.set(machine, { at, seq, how: 'off' })
@@ -126,7 +126,7 @@ function configure(
     begun: process?.begun ?? origin.seq,
     byHand: process?.byHand ?? null,
     id: builder.edition === '0.4' ? config.name : config.onDisk,
-    lineage: '',
+    clusterId: '',
     founded: false,
     serving: null,
     end: null,
@@ -153,7 +153,7 @@ function exit(
       at,
       seq,
       code,
-      isMeant: signal !== null || builder.toEnd.has(start),
+      violationExpected: signal !== null || builder.toEnd.has(start),
     })
   } else if (signal === null && code !== 0) {
     builder.startupFailures.push({ at, seq, machine, byHand, words: voice.words })
@@ -223,13 +223,13 @@ function begin(
 
 function join(
   builder: FactsBuilder,
-  lineage: string,
+  clusterId: string,
   { machine, at, seq }: MachineFact,
   name: string,
 ): Start | null {
   const own = memberOn(builder, machine, name)
   if (own === undefined) return null
-  own.lineage = lineage
+  own.clusterId = clusterId
   if (builder.edition === '0.4')
     takeOn(builder, own, { at, seq }, [own.id, own.config.peerUrls[0] ?? ''])
   return own
@@ -241,8 +241,8 @@ function lead(
   { at, seq, machine }: MachineFact,
 ): void {
   adopt(builder, event, machine)
-  const elections = builder.leaders.get(event.lineage)?.elections ?? []
-  builder.leaders.set(event.lineage, { at, seq, machine, elections })
+  const elections = builder.leaders.get(event.clusterId)?.elections ?? []
+  builder.leaders.set(event.clusterId, { at, seq, machine, elections })
 }
 
 function stepDown(
@@ -251,26 +251,26 @@ function stepDown(
   { at, seq, machine }: MachineFact,
 ): void {
   adopt(builder, event, machine)
-  const { lineage, kind } = event
-  const known = builder.leaders.get(lineage)
+  const { clusterId, kind } = event
+  const known = builder.leaders.get(clusterId)
   const elections = [
     ...(known?.elections ?? []),
     ...(kind === 'raft.became-candidate' ? [at] : []),
   ].slice(-20)
   if (known === undefined || known.machine === machine) {
-    builder.leaders.set(lineage, { at, seq, machine: null, elections })
-  } else builder.leaders.set(lineage, { ...known, elections })
+    builder.leaders.set(clusterId, { at, seq, machine: null, elections })
+  } else builder.leaders.set(clusterId, { ...known, elections })
 }
 
 interface OfCluster {
   readonly name: string
-  readonly lineage: string
+  readonly clusterId: string
 }
 
 /** Whatever a member tells of its cluster says which one that is. */
-function adopt(builder: FactsBuilder, { name, lineage }: OfCluster, machine: string): void {
+function adopt(builder: FactsBuilder, { name, clusterId }: OfCluster, machine: string): void {
   const own = memberOn(builder, machine, name)
-  if (own !== undefined && lineage !== '') own.lineage = lineage
+  if (own !== undefined && clusterId !== '') own.clusterId = clusterId
 }
 
 const learn = (builder: FactsBuilder, event: OfCluster, { machine }: MachineFact): void =>
@@ -294,9 +294,9 @@ const HANDLERS: { readonly [K in TraceEvent['kind']]?: Handler<K> } = {
     if (reason === 'cut') builder.cut.set(`${from}>${to}`, { at, seq })
   },
   'dial.blocked': (builder, { address, why }, { at, seq, machine }) => {
-    const known = builder.barred.get(machine) ?? new Map()
+    const known = builder.blocked.get(machine) ?? new Map()
     if (!known.has(address))
-      builder.barred.set(machine, new Map([...known, [address, { at, seq, why }]]))
+      builder.blocked.set(machine, new Map([...known, [address, { at, seq, why }]]))
   },
   'link.delivering': (builder, { from, to }) => void builder.cut.delete(`${from}>${to}`),
   'machine.crashed': (builder, { disk }, origin) => {
@@ -347,16 +347,16 @@ const HANDLERS: { readonly [K in TraceEvent['kind']]?: Handler<K> } = {
     // It stands by, or goes on as a proxy.
     if (reason === 'cluster-full' && own !== undefined) own.serving ??= at
   },
-  'cluster.created': (builder, { lineage, name }, origin) => {
-    const own = join(builder, lineage, origin, name)
+  'cluster.created': (builder, { clusterId, name }, origin) => {
+    const own = join(builder, clusterId, origin, name)
     if (own !== null) own.founded = true
   },
-  'cluster.bootstrapped': (builder, { lineage, name, id }, origin) => {
-    const own = join(builder, lineage, origin, name)
+  'cluster.bootstrapped': (builder, { clusterId, name, id }, origin) => {
+    const own = join(builder, clusterId, origin, name)
     if (own !== null) Object.assign(own, { id, founded: true })
   },
-  'cluster.id-learned': (builder, { lineage, name }, origin) =>
-    void join(builder, lineage, origin, name),
+  'cluster.id-learned': (builder, { clusterId, name }, origin) =>
+    void join(builder, clusterId, origin, name),
   'member.added': (builder, { name, member, peerUrl }, { at, seq, machine }) => {
     const own = memberOn(builder, machine, name)
     if (own === undefined) return
@@ -365,7 +365,7 @@ const HANDLERS: { readonly [K in TraceEvent['kind']]?: Handler<K> } = {
     if (own.config.begins === 'existing' && own.config.peerUrls.includes(peerUrl)) own.id = member
   },
   'member.updated': (builder, { name, member, peerUrl }, { machine }) => {
-    const listed = builder.lists.get(memberOn(builder, machine, name)?.lineage ?? '')?.get(member)
+    const listed = builder.lists.get(memberOn(builder, machine, name)?.clusterId ?? '')?.get(member)
     if (listed !== undefined) listed.url = peerUrl
   },
   'member.removed': (builder, { name, member }, origin) => takeOff(builder, member, origin, name),

@@ -1,10 +1,10 @@
 import type { Issue } from '../../../base/errors.ts'
 import type { Micros, SimTime } from '../../../base/time.ts'
-import type { Edition } from '../../../base/version.ts'
+import type { EtcdVersion } from '../../../base/version.ts'
 import type { EtcdConfigured } from '../../../etcd/shared/event.ts'
 import type { ConfigFlawed } from '../../../machine/cloudinit/event.ts'
-import type { BarredWhy } from '../../../sim/network/event.ts'
-import type { Fault, Intervention } from '../../../world/runtime/action.ts'
+import type { BlockReason } from '../../../sim/network/event.ts'
+import type { Fault, Action } from '../../../world/runtime/action.ts'
 import type { Recorded } from '../../../world/trace/event.ts'
 
 /** Something at its time, with the number of the event that shows it. */
@@ -15,7 +15,7 @@ export interface Fact {
 
 /** What the events of a run do not say of themselves. */
 export interface DiagnosisContext {
-  readonly edition: Edition
+  readonly edition: EtcdVersion
   /** By machine: all its addresses, the private one first, then the names that lead to it. */
   readonly addresses: ReadonlyMap<string, readonly string[]>
   /** By machine: its user-data at first, without those that have none. */
@@ -41,7 +41,7 @@ export interface DiagnosisContext {
 }
 
 /** A program as a step started it. */
-export type StartStep = Extract<Intervention, { readonly kind: 'start' }>
+export type StartStep = Extract<Action, { readonly kind: 'start' }>
 
 /** One start of an etcd, and what has become of it. */
 export interface Start extends Fact {
@@ -54,7 +54,7 @@ export interface Start extends Fact {
   /** On its cluster's list: 3.4 a number, 0.4 a name; empty while it has none. */
   id: string
   /** Empty while it is in no cluster. */
-  lineage: string
+  clusterId: string
   /** Whether it founded the cluster that it is in. */
   founded: boolean
   /** Since when it has served clients; null: never. */
@@ -68,7 +68,7 @@ export interface Start extends Fact {
 export interface End extends Fact {
   readonly code: number | null
   /** Whether a step, its unit or a signal wanted it. */
-  readonly isMeant: boolean
+  readonly violationExpected: boolean
 }
 
 /** An etcd that ended before it had read its settings. */
@@ -183,7 +183,7 @@ export interface RunFacts extends DiagnosisContext {
   /** When a client was told of a write last; 0 before the first. */
   readonly wroteAt: SimTime
   /** By machine: what it has dialled first that no packet of its own can reach; `host:port`. */
-  readonly barred: ReadonlyMap<string, ReadonlyMap<string, Fact & { readonly why: BarredWhy }>>
+  readonly blocked: ReadonlyMap<string, ReadonlyMap<string, Fact & { readonly why: BlockReason }>>
   /** By machine: the first warning that its disk or its processor is too slow. */
   readonly overloaded: ReadonlyMap<string, Fact>
 }

@@ -9,23 +9,23 @@ export const lastOn = ({ starts }: RunFacts, machine: string): Start | undefined
   starts.findLast((start) => start.machine === machine)
 
 /** Who is on a cluster's list now; nobody for an unknown one. */
-export const membersOf = ({ lists }: RunFacts, lineage: string): readonly Listed[] =>
-  [...(lists.get(lineage)?.values() ?? [])].filter(({ removed }) => removed === null)
+export const membersOf = ({ lists }: RunFacts, clusterId: string): readonly Listed[] =>
+  [...(lists.get(clusterId)?.values() ?? [])].filter(({ removed }) => removed === null)
 
 /** The cluster in which most machines have served; of equal ones the first, empty without any. */
-export function mainLineage({ starts }: RunFacts): string {
+export function mainClusterId({ starts }: RunFacts): string {
   const served = new Map<string, Set<string>>()
-  for (const { lineage, machine, serving } of starts) {
-    if (lineage === '' || serving === null) continue
-    served.set(lineage, (served.get(lineage) ?? new Set()).add(machine))
+  for (const { clusterId, machine, serving } of starts) {
+    if (clusterId === '' || serving === null) continue
+    served.set(clusterId, (served.get(clusterId) ?? new Set()).add(machine))
   }
-  const sizes = [...served].map(([lineage, machines]) => ({ lineage, size: machines.size }))
-  return sizes.reduce((a, b) => (b.size > a.size ? b : a), { lineage: '', size: 0 }).lineage
+  const sizes = [...served].map(([clusterId, machines]) => ({ clusterId, size: machines.size }))
+  return sizes.reduce((a, b) => (b.size > a.size ? b : a), { clusterId: '', size: 0 }).clusterId
 }
 
 /** Whether a cluster has ever had a leader: then somebody may have written to it. */
-export const hasFormed = ({ starts }: RunFacts, lineage: string): boolean =>
-  starts.some((start) => start.lineage === lineage && start.serving !== null)
+export const hasFormed = ({ starts }: RunFacts, clusterId: string): boolean =>
+  starts.some((start) => start.clusterId === clusterId && start.serving !== null)
 
 /** `host:port` of a URL, or of what is that already. */
 export const placeOf = (url: string): string => url.replace(/^[a-z]+:\/\//, '').replace(/\/.*$/, '')
@@ -55,8 +55,8 @@ export const addressOf = ({ addresses }: DiagnosisContext, machine: string): str
 export const urlsIn = (cluster: string): readonly string[] =>
   cluster === '' ? [] : cluster.split(',').map((pair) => pair.slice(pair.indexOf('=') + 1))
 
-export const runningIn = ({ starts }: RunFacts, lineage: string): readonly Start[] =>
-  starts.filter((start) => start.lineage === lineage && start.end === null)
+export const runningIn = ({ starts }: RunFacts, clusterId: string): readonly Start[] =>
+  starts.filter((start) => start.clusterId === clusterId && start.end === null)
 
 /** The machines on which an etcd has been started. */
 export const etcdMachines = ({ starts }: RunFacts): readonly string[] => [

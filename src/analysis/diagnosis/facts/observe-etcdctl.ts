@@ -1,4 +1,4 @@
-import type { Intervention } from '../../../world/runtime/action.ts'
+import type { Action } from '../../../world/runtime/action.ts'
 import type { FactsBuilder, Handler, MachineFact } from './builder.ts'
 import type { ClientRequest, FailedCommand } from './facts.ts'
 import { refuse, settle } from './observe-clients.ts'
@@ -7,7 +7,7 @@ import { SILENCE } from './rejected-requests.ts'
 /** Notes who is asked by a command of etcdctl: its own events do not say it. */
 export function noteCommand(
   builder: FactsBuilder,
-  does: Intervention,
+  does: Action,
   { at, seq }: MachineFact,
 ): void {
   if (does.kind !== 'etcdctl' || does.id.startsWith('cure:')) return

@@ -36,13 +36,13 @@ export interface Quorum {
  * Counts who of a cluster's members can agree: who runs with a listed id and reaches the others. It is counted
  * and not heard, as a leader of 0.4 never steps down.
  */
-export function quorumOf(facts: RunFacts, lineage: string): Quorum {
+export function quorumOf(facts: RunFacts, clusterId: string): Quorum {
   const { starts, down, cut, learners, edition } = facts
-  const members = membersOf(facts, lineage).filter(({ url }) => !learners.has(url))
+  const members = membersOf(facts, clusterId).filter(({ url }) => !learners.has(url))
   const alive = starts.filter(
     (start) =>
       start.end === null &&
-      start.lineage === lineage &&
+      start.clusterId === clusterId &&
       members.some(({ id }) => id === start.id) &&
       !down.has(start.machine),
   )
@@ -64,7 +64,7 @@ export function quorumOf(facts: RunFacts, lineage: string): Quorum {
   const present = groups.reduce((a, b) => (b.length > a.length ? b : a), [])
   const missing = members
     .filter(({ id }) => !present.some((start) => start.id === id))
-    .map((listed) => missingOf(facts, lineage, listed))
+    .map((listed) => missingOf(facts, clusterId, listed))
     .sort((a, b) => a.at - b.at || ((a.machine ?? '') < (b.machine ?? '') ? -1 : 1))
   return { needed: Math.floor(members.length / 2) + 1, members, present, missing }
 }
@@ -78,32 +78,32 @@ export const strangers = (
     (start) =>
       start.end === null &&
       start.serving !== null &&
-      start.lineage !== '' &&
+      start.clusterId !== '' &&
       missing.some(({ why, machine }) => why === 'never-started' && machine === start.machine),
   )
 
 /** Former members of a cluster of 3.4, on whose machines no etcd runs any more. */
-export function removedFrom(facts: RunFacts, lineage: string): readonly Missing[] {
+export function removedFrom(facts: RunFacts, clusterId: string): readonly Missing[] {
   const { lists, starts, edition } = facts
   if (edition !== '3.4') return []
-  return [...(lists.get(lineage)?.values() ?? [])].flatMap((listed): readonly Missing[] => {
+  return [...(lists.get(clusterId)?.values() ?? [])].flatMap((listed): readonly Missing[] => {
     const { removed, id } = listed
-    const was = starts.findLast((start) => start.id === id && start.lineage === lineage)
+    const was = starts.findLast((start) => start.id === id && start.clusterId === clusterId)
     if (removed === null || was === undefined || lastOn(facts, was.machine) !== was) return []
     const { at, seq } = removed
     return was.end === null ? [] : [{ listed, machine: was.machine, at, seq, why: 'removed' }]
   })
 }
 
-function missingOf(facts: RunFacts, lineage: string, listed: Listed): Missing {
+function missingOf(facts: RunFacts, clusterId: string, listed: Listed): Missing {
   const { starts, down, cut, lostDisks } = facts
-  const was = starts.findLast((start) => start.id === listed.id && start.lineage === lineage)
+  const was = starts.findLast((start) => start.id === listed.id && start.clusterId === clusterId)
   const machine = was?.machine ?? ownerOf(facts, listed.url)
   const because = (why: Missing['why'], { at, seq }: Fact): Missing => {
     return { listed, machine, at, seq, why }
   }
   if (was === undefined) {
-    const founder = starts.find((start) => start.lineage === lineage && start.founded)
+    const founder = starts.find((start) => start.clusterId === clusterId && start.founded)
     const isFirst = founder !== undefined && listed.at - founder.at < seconds(1)
     return because(isFirst ? 'not-begun' : 'never-started', listed)
   }

@@ -17,16 +17,16 @@ export function foundedAgain(facts: RunFacts): readonly FoundedAgain[] {
   const { starts, lostDisks } = facts
   if (lostDisks.length === 0) return []
   return starts.flatMap((start): readonly FoundedAgain[] => {
-    const { machine, at, lineage, founded } = start
+    const { machine, at, clusterId, founded } = start
     const disk = lostDisks.findLast((one) => one.machine === machine && one.at < at)
     if (!founded || disk === undefined) return []
-    if (!starts.some((one) => one.lineage === lineage && one.at < disk.at)) return []
+    if (!starts.some((one) => one.clusterId === clusterId && one.at < disk.at)) return []
     const isWhole = (one: Start): boolean =>
-      one.lineage === lineage &&
+      one.clusterId === clusterId &&
       one.end === null &&
       !lostDisks.some((lost) => lost.machine === one.machine) &&
       starts.some((first) => first.machine === one.machine && first.at < disk.at)
-    const isAlone = membersOf(facts, lineage).length < 2
+    const isAlone = membersOf(facts, clusterId).length < 2
     const witness = isAlone
       ? undefined
       : starts

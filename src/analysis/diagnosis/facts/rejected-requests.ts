@@ -1,5 +1,5 @@
 import type { ClientRequest, Fact, FailedCommand, RunFacts } from './facts.ts'
-import { mainLineage, membersOf, ownerOf, placeOf, portOf, runningOn } from './members.ts'
+import { mainClusterId, membersOf, ownerOf, placeOf, portOf, runningOn } from './members.ts'
 import { quorumOf } from './quorum.ts'
 import { isHidden } from './reachability.ts'
 
@@ -33,8 +33,8 @@ export const deafened = (facts: RunFacts): readonly ClientRequest[] =>
     const isOpen = start?.config.clientListen.some(
       (place) => portOf(place) === portOf(url) && (via === machine || !isHidden(place)),
     )
-    const isBarred = facts.barred.get(via)?.has(placeOf(url)) === true
-    if (SILENCE.test(output) && isBarred) {
+    const isBlocked = facts.blocked.get(via)?.has(placeOf(url)) === true
+    if (SILENCE.test(output) && isBlocked) {
       const answer = { status: null, failure: 'dial-timeout', body: '' }
       return [{ at, seq, id, via, method: 'GET', url, sent: '', ...answer }]
     }
@@ -56,14 +56,14 @@ export const leaverIn = ({ method, url }: ClientRequest): string | undefined =>
 /** The machine that a cluster with a majority did not let in or out, although nothing has changed since. */
 export function refusedChange(facts: RunFacts, asked: ClientRequest): string | undefined {
   const url = newcomerIn(asked)
-  const lineage = mainLineage(facts)
-  const { present, needed } = quorumOf(facts, lineage)
+  const clusterId = mainClusterId(facts)
+  const { present, needed } = quorumOf(facts, clusterId)
   const leaver = leaverIn(asked)
   if (leaver !== undefined && present.length >= needed) {
-    const listed = membersOf(facts, lineage).find(({ id }) => id === leaver)
+    const listed = membersOf(facts, clusterId).find(({ id }) => id === leaver)
     return leaver.startsWith('$') ? leaver.slice(1) : ownerOf(facts, listed?.url ?? '')
   }
-  const isIn = membersOf(facts, lineage).some((listed) => listed.url === url)
+  const isIn = membersOf(facts, clusterId).some((listed) => listed.url === url)
   if (url === undefined || isIn || present.length < needed) return undefined
   return ownerOf(facts, url) ?? asked.via
 }

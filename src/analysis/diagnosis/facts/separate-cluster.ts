@@ -21,8 +21,8 @@ const WITHOUT_TOKEN = /_(?:NO_DISCOVERY|NO_SETTINGS|OTHER_ETCD|BOTH_ETCDS|UNKNOW
 /** Members that were to be in a cluster with others, and have founded one of their own. */
 export function strayed({ starts, flaws }: RunFacts): readonly Start[] {
   const founders = starts.filter(({ founded, end }) => founded && end === null)
-  const running = starts.filter(({ lineage, end }) => lineage !== '' && end === null)
-  const isEachAlone = new Set(running.map(({ lineage }) => lineage)).size === running.length
+  const running = starts.filter(({ clusterId, end }) => clusterId !== '' && end === null)
+  const isEachAlone = new Set(running.map(({ clusterId }) => clusterId)).size === running.length
   const isAstray = ({ machine, config }: Start): boolean =>
     flaws.some(
       ({ machine: own, code, data }) =>
@@ -38,7 +38,7 @@ export function strayed({ starts, flaws }: RunFacts): readonly Start[] {
     if (isKnown && !isAstray(start)) return false
     const token = tokenOf(start.config.discovery)
     return founders.some((other, turn) => {
-      if (other.lineage === start.lineage || other.machine === start.machine) return false
+      if (other.clusterId === start.clusterId || other.machine === start.machine) return false
       if (isAstray(start) && !isAstray(other)) return true
       // Of several that are alike the first one is where the others should be.
       if (turn > place) return false
@@ -60,18 +60,18 @@ export function ofOwnCluster(
   event: TraceEvent,
   machine: string,
 ): TraceEvent {
-  if (!('lineage' in event)) return event
-  const { lineage } = event
+  if (!('clusterId' in event)) return event
+  const { clusterId } = event
   const isOther = (start: Start): boolean =>
-    start.founded && start.lineage === lineage && start.machine !== machine
+    start.founded && start.clusterId === clusterId && start.machine !== machine
   if (event.kind === 'cluster.bootstrapped' && event.members.length === 1) {
     // Whoever is forced to go on alone goes on with the cluster that it was in.
     const isForced =
       memberOn(builder, machine, event.name)?.config.traits.includes('forced') === true
     if (!isForced && builder.starts.some(isOther)) {
-      builder.alone.set(`${machine} ${lineage}`, `${lineage} ${machine}`)
+      builder.alone.set(`${machine} ${clusterId}`, `${clusterId} ${machine}`)
     }
   }
-  const own = builder.alone.size === 0 ? undefined : builder.alone.get(`${machine} ${lineage}`)
-  return own === undefined ? event : { ...event, lineage: own }
+  const own = builder.alone.size === 0 ? undefined : builder.alone.get(`${machine} ${clusterId}`)
+  return own === undefined ? event : { ...event, clusterId: own }
 }

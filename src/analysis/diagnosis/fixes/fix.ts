@@ -1,6 +1,6 @@
 import { type Micros, seconds } from '../../../base/time.ts'
 import type { MemberChange } from '../../../etcd/client/member-change.ts'
-import type { Intervention } from '../../../world/runtime/action.ts'
+import type { Action } from '../../../world/runtime/action.ts'
 import type { Listed, RunFacts, Start, StartStep } from '../facts/facts.ts'
 import { addressOf, hostOf, membersOf, ownerOf, portOf, runningOn } from '../facts/members.ts'
 import { quorumOf } from '../facts/quorum.ts'
@@ -8,7 +8,7 @@ import { quorumOf } from '../facts/quorum.ts'
 /** One move of a cure, at its time after the first one. */
 export interface FixStep {
   readonly afterUs: number
-  readonly does: Intervention
+  readonly does: Action
 }
 
 /** A remedy as data: it can be tried. */
@@ -90,14 +90,14 @@ export const withToken = (
 
 /** Moves in a row, each group two seconds after the one before. */
 export const inTurn = (
-  groups: readonly (readonly Intervention[])[],
+  groups: readonly (readonly Action[])[],
 ): Extract<Fix, { readonly kind: 'now' }> => ({
   kind: 'now',
   moves: groups.flatMap((some, turn) => some.map((does) => ({ afterUs: turn * seconds(2), does }))),
 })
 
 /** Ends an etcd in good order. */
-export const stopEtcd = ({ machine, byHand }: Start): Intervention => ({
+export const stopEtcd = ({ machine, byHand }: Start): Action => ({
   kind: 'kill',
   machine,
   program: byHand?.program ?? 'etcd',
@@ -105,7 +105,7 @@ export const stopEtcd = ({ machine, byHand }: Start): Intervention => ({
 })
 
 /** Starts an etcd as it was started last but with other flags; without any by its unit, if it has one. */
-export function startAgain(start: Start, flags: Flags = {}): Intervention {
+export function startAgain(start: Start, flags: Flags = {}): Action {
   const { machine, byHand } = start
   if (byHand !== null) return withFlags(byHand, flags)
   return Object.keys(flags).length === 0
@@ -166,9 +166,9 @@ export function foundTogether(
 }
 
 /** `name=url` of all members of a cluster with some more, as `member add` prints it. */
-export function clusterText(facts: RunFacts, lineage: string, ...more: readonly Start[]): string {
+export function clusterText(facts: RunFacts, clusterId: string, ...more: readonly Start[]): string {
   const own = more.flatMap(({ config }) => config.peerUrls)
-  const pairs = membersOf(facts, lineage)
+  const pairs = membersOf(facts, clusterId)
     .filter(({ url }) => !own.includes(url))
     .map(({ id, url }) => {
       // Of two with one id, one has the disk of the other.
@@ -180,8 +180,8 @@ export function clusterText(facts: RunFacts, lineage: string, ...more: readonly 
 }
 
 /** A change of the list, asked for on a member that runs, by the API that every etcd 3.4 has. */
-export function memberMove(facts: RunFacts, lineage: string, change: MemberChange): Intervention {
-  const members = membersOf(facts, lineage)
+export function memberMove(facts: RunFacts, clusterId: string, change: MemberChange): Action {
+  const members = membersOf(facts, clusterId)
   const isAsked = (start: Start | undefined): start is Start =>
     start !== undefined &&
     start.machine !== change.member &&
@@ -217,7 +217,7 @@ type Standing = 'as-itself' | 'anew' | 'not-at-all'
 /** Takes a machine off the list, puts it on again, and starts it with an empty disk as a newcomer. */
 export function rejoinEmpty(
   facts: RunFacts,
-  lineage: string,
+  clusterId: string,
   start: Start,
   standing: Standing,
   before: readonly Start[] = [],
@@ -227,10 +227,10 @@ export function rejoinEmpty(
   const hosts = facts.addresses.get(machine) ?? []
   const isOff = facts.down.get(machine)?.how === 'off'
   // Nobody new is taken while one whose disk is lost stands on the list.
-  const { present, missing, needed } = quorumOf(facts, lineage)
+  const { present, missing, needed } = quorumOf(facts, clusterId)
   const lost = missing.filter((one) => one.why === 'disk-lost' && one.machine !== machine)
   const striking = present.length < needed || standing === 'anew' ? [] : lost
-  const list = clusterText(facts, lineage, ...before, start)
+  const list = clusterText(facts, clusterId, ...before, start)
     .split(',')
     .filter((pair) => !striking.some(({ listed }) => pair.endsWith(`=${listed.url}`)))
   const flags = {
@@ -239,15 +239,15 @@ export function rejoinEmpty(
     'force-new-cluster': null,
     discovery: null,
   }
-  const remove = memberMove(facts, lineage, { kind: 'remove', member: machine, hosts })
-  const add = memberMove(facts, lineage, { kind: 'add', member: machine, peerUrls })
+  const remove = memberMove(facts, clusterId, { kind: 'remove', member: machine, hosts })
+  const add = memberMove(facts, clusterId, { kind: 'add', member: machine, peerUrls })
   return inTurn([
     ...(runningOn(facts, machine) === undefined ? [] : [[stopEtcd(start)]]),
     [{ kind: 'wipe', machine }, ...(isOff ? [{ kind: 'boot', machine } as const] : [])],
     ...(standing === 'as-itself' ? [[remove]] : []),
     ...striking.map((one) => {
       const own = { member: one.machine ?? one.listed.id, hosts: [hostOf(one.listed.url)] }
-      return [memberMove(facts, lineage, { kind: 'remove', ...own })]
+      return [memberMove(facts, clusterId, { kind: 'remove', ...own })]
     }),
     ...(standing === 'anew' ? [] : [[add]]),
     [startAgain(start, flags)],

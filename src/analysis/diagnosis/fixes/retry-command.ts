@@ -1,5 +1,5 @@
 import { seconds } from '../../../base/time.ts'
-import type { Intervention } from '../../../world/runtime/action.ts'
+import type { Action } from '../../../world/runtime/action.ts'
 import type { FailedCommand, RunFacts } from '../facts/facts.ts'
 import type { Finding } from '../rule.ts'
 import { type FixStep, type Flags, startAgain, stopEtcd } from './fix.ts'
@@ -15,7 +15,7 @@ export const retyped = (
   { id, via, endpoints }: FailedCommand,
   args: readonly string[],
   as = `again-${id}`,
-): Extract<Intervention, { readonly kind: 'etcdctl' }> => ({
+): Extract<Action, { readonly kind: 'etcdctl' }> => ({
   kind: 'etcdctl',
   id: `cure:${as}`,
   via,

@@ -1,4 +1,4 @@
-import { sayNames } from '../../../base/text/name-list.ts'
+import { formatNameList } from '../../../base/text/name-list.ts'
 import { seconds } from '../../../base/time.ts'
 import type { MemberChange } from '../../../etcd/client/member-change.ts'
 import type { Listed, RunFacts, Start } from '../facts/facts.ts'
@@ -17,19 +17,19 @@ import {
 } from './fix.ts'
 
 /** Whether a cluster's list has one of the peer URLs that a start gives out. */
-export const isListed = (facts: RunFacts, lineage: string, { config }: Start): boolean =>
-  membersOf(facts, lineage).some(({ url }) => config.peerUrls.includes(url))
+export const isListed = (facts: RunFacts, clusterId: string, { config }: Start): boolean =>
+  membersOf(facts, clusterId).some(({ url }) => config.peerUrls.includes(url))
 
 /** Moves by which machines join a cluster with empty disks, one after the other; for each its own. */
 export function joinInTurn(
   facts: RunFacts,
-  lineage: string,
+  clusterId: string,
   starts: readonly Start[],
 ): readonly (readonly FixStep[])[] {
   let after = 0
   return starts.map((start, place) => {
-    const standing = isListed(facts, lineage, start) ? 'anew' : 'not-at-all'
-    const join = rejoinEmpty(facts, lineage, start, standing, starts.slice(0, place))
+    const standing = isListed(facts, clusterId, start) ? 'anew' : 'not-at-all'
+    const join = rejoinEmpty(facts, clusterId, start, standing, starts.slice(0, place))
     const moves = join.moves.map((move) => ({ ...move, afterUs: move.afterUs + after }))
     // A leader takes no further member until all have been connected for five seconds.
     after = (moves.at(-1)?.afterUs ?? 0) + seconds(7)
@@ -65,17 +65,17 @@ function updatesOf(
  */
 export function joinFormed(
   facts: RunFacts,
-  lineage: string,
+  clusterId: string,
   apart: readonly Start[],
 ): Pick<Finding, 'remedy' | 'fixes'> {
-  const list = new Map(facts.lists.get(lineage))
+  const list = new Map(facts.lists.get(clusterId))
   const updates = updatesOf(facts, list, apart)
-  const corrected = { ...facts, lists: new Map([...facts.lists, [lineage, list]]) }
-  const asking = inTurn(updates.map((change) => [memberMove(facts, lineage, change)])).moves
+  const corrected = { ...facts, lists: new Map([...facts.lists, [clusterId, list]]) }
+  const asking = inTurn(updates.map((change) => [memberMove(facts, clusterId, change)])).moves
   const after = seconds(2 * updates.length)
-  const joins = joinInTurn(corrected, lineage, apart).flat()
+  const joins = joinInTurn(corrected, clusterId, apart).flat()
   const moves = [...asking, ...joins.map((one) => ({ ...one, afterUs: one.afterUs + after }))]
-  const names = sayNames(apart.map(({ machine }) => machine))
+  const names = formatNameList(apart.map(({ machine }) => machine))
   const [directory, them] =
     apart.length === 1
       ? ['its data directory', 'it']
@@ -85,18 +85,18 @@ export function joinFormed(
     ...updates.map(({ member, peerUrls }) => {
       return `"member update" the place of ${member} to ${peerUrls.join(',')}, then`
     }),
-    `${updates.length === 0 ? 'Stop' : 'stop'} ${names}, empty ${directory} (${places}), and start ${them} with --initial-cluster-state=existing and --initial-cluster=${clusterText(corrected, lineage, ...apart)}.`,
+    `${updates.length === 0 ? 'Stop' : 'stop'} ${names}, empty ${directory} (${places}), and start ${them} with --initial-cluster-state=existing and --initial-cluster=${clusterText(corrected, clusterId, ...apart)}.`,
   ].join(' ')
-  const others = sayNames(membersServing(facts, lineage))
+  const others = formatNameList(membersServing(facts, clusterId))
   return {
     remedy: `${text} The cluster of ${others} keeps its keys.`,
     fixes: [{ kind: 'now', moves }],
   }
 }
 
-const membersServing = ({ starts }: RunFacts, lineage: string): readonly string[] => [
+const membersServing = ({ starts }: RunFacts, clusterId: string): readonly string[] => [
   ...new Set(
-    starts.filter((one) => one.lineage === lineage && one.end === null).map((one) => one.machine),
+    starts.filter((one) => one.clusterId === clusterId && one.end === null).map((one) => one.machine),
   ),
 ]
 
@@ -106,17 +106,17 @@ export function beginWithOne(
   survivor: Start,
   others: readonly Start[],
 ): Pick<Finding, 'remedy' | 'fixes'> {
-  const { machine, lineage, id, config } = survivor
+  const { machine, clusterId, id, config } = survivor
   const running = others.filter(({ end }) => end === null)
-  const names = sayNames([survivor, ...running].map((one) => one.machine))
-  if (!hasFormed(facts, lineage)) {
+  const names = formatNameList([survivor, ...running].map((one) => one.machine))
+  if (!hasFormed(facts, clusterId)) {
     const { list, fix } = foundTogether(facts, [survivor, ...others])
     return {
       remedy: `The cluster has never had a leader, so nothing is lost: stop ${names}, empty their data directories, and start all with addresses that lead to them: --initial-cluster=${list}.`,
       fixes: [fix],
     }
   }
-  const listed = membersOf(facts, lineage).find((one) => one.id === id)
+  const listed = membersOf(facts, clusterId).find((one) => one.id === id)
   const own = addressOf(facts, machine)
   const isMoved = listed !== undefined && !isFound(facts, listed, survivor)
   const port = portOf(config.peerListen[0] ?? '')
@@ -125,16 +125,16 @@ export function beginWithOne(
     : {}
   const url = isMoved ? `http://${own}:${port}` : (listed?.url ?? '')
   const place = { at: survivor.at, seq: survivor.seq, id, url, removed: null }
-  const alone = { ...facts, lists: new Map([[lineage, new Map([[id, place]])]]) }
+  const alone = { ...facts, lists: new Map([[clusterId, new Map([[id, place]])]]) }
   const hosts = [own, hostOf(listed?.url ?? '')]
   const update: MemberChange = { kind: 'update', member: machine, hosts, peerUrls: [url] }
   const forced = inTurn([
     [...running.map(stopEtcd), stopEtcd(survivor)],
     [startAgain(survivor, { 'force-new-cluster': 'true', ...listen })],
     [],
-    ...(isMoved ? [[memberMove(alone, lineage, update)]] : []),
+    ...(isMoved ? [[memberMove(alone, clusterId, update)]] : []),
   ]).moves
-  const joins = joinInTurn(alone, lineage, others).flat()
+  const joins = joinInTurn(alone, clusterId, others).flat()
   const begun = others.length === 0 ? 0 : seconds(10)
   const moved = isMoved ? `, "member update" it to ${url},` : ','
   return {

@@ -6,7 +6,7 @@ import { clusterText, inTurn, startAgain, withFlags } from './fix.ts'
 /** Starts the etcd of a machine that is on the list and has never come, as another member was started. */
 export function startNewcomer(
   facts: RunFacts,
-  lineage: string,
+  clusterId: string,
   survivor: Start,
   { url, machine }: { readonly url: string; readonly machine: string },
 ): Pick<Finding, 'remedy' | 'fixes'> {
@@ -15,7 +15,7 @@ export function startNewcomer(
   const flags = {
     name: machine,
     'data-dir': `${machine}.etcd`,
-    'initial-cluster': clusterText(facts, lineage),
+    'initial-cluster': clusterText(facts, clusterId),
     'listen-peer-urls': url,
     'initial-advertise-peer-urls': url,
     'listen-client-urls': `http://${host}:2379`,

@@ -24,7 +24,7 @@ export const unexplained: DiagnosisRule = {
       if (symptom.kind === 'waits') return [silent(symptom)]
       if (symptom.kind !== 'ended' && symptom.kind !== 'not-started') return []
       const words = shortened(symptom.kind === 'ended' ? symptom.start.words : symptom.words)
-      const ends = [...starts.filter(({ end }) => end !== null && !end.isMeant), ...startupFailures]
+      const ends = [...starts.filter(({ end }) => end !== null && !end.violationExpected), ...startupFailures]
       const times = ends.filter((one) => one.machine === machine).length
       const what =
         times === 0 ? `No etcd runs on ${machine}` : `The etcd of ${machine} ended by itself`

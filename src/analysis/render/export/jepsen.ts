@@ -1,5 +1,5 @@
 import type { Recorded } from '../../../world/trace/event.ts'
-import { sayIntervention } from '../format-action.ts'
+import { formatAction } from '../format-action.ts'
 import { keyCallOf, type RegisterCall, textOf } from './register-call.ts'
 
 /**
@@ -24,7 +24,7 @@ export function* renderJepsen(events: Iterable<Recorded>): Generator<string> {
     if (event.kind === 'action.applied') {
       const { kind } = event.does
       if (kind === 'request' || kind === 'find') continue
-      const value = JSON.stringify(sayIntervention(event.does))
+      const value = JSON.stringify(formatAction(event.does))
       yield entry(t, ':nemesis', `:type :info, :f :${kind}, :value ${value}`)
     } else if (event.kind === 'client.requested') {
       const call = keyCallOf(event)?.register

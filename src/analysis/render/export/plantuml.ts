@@ -1,4 +1,4 @@
-import { sayMoment } from '../../../base/text/format-time.ts'
+import { formatTime } from '../../../base/text/format-time.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { WalkRow } from '../walk/row.ts'
 
@@ -10,7 +10,7 @@ export interface PictureOptions {
 }
 
 /** Nobody reads more. */
-const MOST_ROWS = 400
+const MAX_ROWS = 400
 
 /**
  * A sequence diagram in PlantUML's language: what is lost ends in a cross. Lines have no line ends.
@@ -34,18 +34,18 @@ export function renderPlantuml(
         return `== ${plain(`${row.step.step}. ${row.step.say}`)} ==`
       case 'known':
       case 'note':
-        return `note across: ${plain(`${sayMoment(row.t, longest)} ${row.text}`)}`
+        return `note across: ${plain(`${formatTime(row.t, longest)} ${row.text}`)}`
       case 'mark':
-        return `note over ${idOf(row.actor)}: ${plain(`${sayMoment(row.t, longest)} ${row.label[0]}`)}`
+        return `note over ${idOf(row.actor)}: ${plain(`${formatTime(row.t, longest)} ${row.label[0]}`)}`
       case 'arrow': {
         const sign = row.isBroken ? '->x' : row.actor === row.to ? '-->' : '->'
-        const text = plain(`${sayMoment(row.t, longest)} ${row.label[0]}`)
+        const text = plain(`${formatTime(row.t, longest)} ${row.label[0]}`)
         return `${idOf(row.from)} ${sign} ${idOf(row.to)} : ${text}`
       }
     }
   }
-  const body = rows.slice(0, MOST_ROWS).map(lineOf)
-  const left = rows.length - MOST_ROWS
+  const body = rows.slice(0, MAX_ROWS).map(lineOf)
+  const left = rows.length - MAX_ROWS
   const rest = left > 0 ? [`... ${left} more: choose a part by --from and --to ...`] : []
   const people = [...names].map(([host, id]) => `participant ${JSON.stringify(host)} as ${id}`)
   return ['@startuml', ...people, ...body, ...rest, '@enduml']

@@ -1,4 +1,4 @@
-import { sayMoment } from '../../../base/text/format-time.ts'
+import { formatTime } from '../../../base/text/format-time.ts'
 import type { WalkRow } from '../walk/row.ts'
 import type { PictureOptions } from './plantuml.ts'
 
@@ -6,7 +6,7 @@ const WIDTH = 1200
 const ROW = 20
 const TOP = 40
 /** Beyond, browsers are slow and readers lost. */
-const MOST_ROWS = 2000
+const MAX_ROWS = 2000
 const LONGEST_LABEL = 60
 
 const STYLES = `text{font:11px sans-serif}.t{fill:#777}.l{stroke:#ccc}.a{stroke:#000}.r{stroke:#2b6cb0}
@@ -17,7 +17,7 @@ const STYLES = `text{font:11px sans-serif}.t{fill:#777}.l{stroke:#ccc}.a{stroke:
  * message. What is lost ends in a cross.
  */
 export function renderSvg(rows: readonly WalkRow[], { hosts, longest }: PictureOptions): string {
-  const shown = rows.slice(0, MOST_ROWS)
+  const shown = rows.slice(0, MAX_ROWS)
   const all = new Set(hosts)
   for (const row of shown) {
     if (row.kind === 'arrow') all.add(row.from).add(row.to)
@@ -50,7 +50,7 @@ interface Drawing {
 function drawRow(row: WalkRow, { y, xOf, longest }: Drawing): string {
   if (row.kind === 'step')
     return `<text x="4" y="${y}">${escaped(`${row.step.step}. ${row.step.say}`)}</text>`
-  const time = `<text class="t" x="4" y="${y}">${sayMoment(row.t, longest)}</text>`
+  const time = `<text class="t" x="4" y="${y}">${formatTime(row.t, longest)}</text>`
   if (row.kind === 'note' || row.kind === 'known')
     return `${time}<text class="n" x="74" y="${y}">${escaped(row.text)}</text>`
   const label = escaped(cut(row.label[0]))

@@ -64,12 +64,12 @@ function clausesOf({ clauses = [], clauseSeqs }: BoundStep): readonly Clause[] {
 }
 
 /** Steps at most after a change: beyond, several turns share one. */
-const MOST_TURNS = 9
+const MAX_TURNS = 9
 
 /** Turns that follow each other closely become one step, and more of them where there are many. */
 function joined(turns: readonly Turn[]): readonly Told[] {
   let steps = turns.map((turn) => [turn])
-  for (let within = 200_000; steps.length > MOST_TURNS && within < 1e13; within *= 4) {
+  for (let within = 200_000; steps.length > MAX_TURNS && within < 1e13; within *= 4) {
     steps = groupsWithin(turns, within)
   }
   return steps.map((group) => ({

@@ -1,8 +1,8 @@
-import { saySpan } from '../../../base/text/format-time.ts'
+import { formatElapsed } from '../../../base/text/format-time.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { ConfigRejected } from '../../../machine/cloudinit/event.ts'
 import type { Recorded } from '../../../world/trace/event.ts'
-import { sayFaultEnd, sayIntervention } from '../format-action.ts'
+import { sayFaultEnd, formatAction } from '../format-action.ts'
 import { sayExit, sayFailure, sayRefusal } from '../format-event.ts'
 import { type Call, callOf, sayAnswered, sayFailed } from '../format-http.ts'
 
@@ -177,7 +177,7 @@ function sayFault(does: Deed): string {
     case 'bug':
       return does.name === 'assume-dead-means-new'
         ? 'From now on silence is taken for death.'
-        : sentence(sayIntervention(does))
+        : sentence(formatAction(does))
     case 'stop':
       return `${does.machine} is switched off${lasting(does.lastsUs)}.`
     case 'kill':
@@ -185,7 +185,7 @@ function sayFault(does: Deed): string {
     case 'start':
       return `${does.program} is started on ${does.machine}.`
     case 'heal':
-      return does.id === undefined ? 'The network works again.' : sentence(sayIntervention(does))
+      return does.id === undefined ? 'The network works again.' : sentence(formatAction(does))
     case 'cut':
       return `Nothing from ${does.from} reaches ${does.to}${lasting(does.lastsUs)}.`.replace(
         '*',
@@ -207,12 +207,12 @@ function sayFault(does: Deed): string {
       return `The network splits: ${parts.map((part) => part.join(', ')).join(' | ')}.`
     }
     default:
-      return sentence(sayIntervention(does))
+      return sentence(formatAction(does))
   }
 }
 
 const lasting = (span: number | undefined): string =>
-  span === undefined ? '' : ` for ${saySpan(span)}`
+  span === undefined ? '' : ` for ${formatElapsed(span)}`
 
 const sentence = (words: string): string => `${words.charAt(0).toUpperCase()}${words.slice(1)}.`
 
@@ -228,7 +228,7 @@ export function sayTogether(turns: readonly Turn[]): string {
       if (turn.role !== 'follower' || followers.length < 2) return [turn.say]
       return turn === followers.at(-1) ? [together] : []
     })
-    .reduce((text, say) => (text.length + say.length > MOST_LETTERS ? text : `${text} ${say}`))
+    .reduce((text, say) => (text.length + say.length > MAX_LETTERS ? text : `${text} ${say}`))
 }
 
-const MOST_LETTERS = 150
+const MAX_LETTERS = 150

@@ -84,10 +84,10 @@ export class TalkTeller {
           'vote',
         ])
       case 'raft.became-leader':
-        this.leaders.set(`${event.lineage} ${event.term}`, machine)
+        this.leaders.set(`${event.clusterId} ${event.term}`, machine)
         return undefined
       case 'raft.appended': {
-        const leader = this.leaders.get(`${event.lineage} ${event.term}`)
+        const leader = this.leaders.get(`${event.clusterId} ${event.term}`)
         if (leader === undefined || !isFollower) return undefined
         return talk(leader, machine, [`copy of entry ${event.index}`, `entry ${event.index}`])
       }

@@ -8,12 +8,12 @@ import { type Told, tell } from './captions.ts'
 import { laneOf, type Picture, picturesOf, type Span } from './frames.ts'
 import { type Turn, turnsOf } from './key-events.ts'
 import type { Cast } from './messages.ts'
-import { type Breach, breachesOf } from './violations.ts'
+import { type PlaybackViolation, violationsOf } from './violations.ts'
 
 /**
  * A run as a film: plain data that can be saved and sent. A place in it is the position of a picture, from 0.
  */
-export interface Film {
+export interface Playback {
   readonly pictures: readonly Picture[]
   readonly stops: readonly Stop[]
   /** By machine, in the order of the scenario. */
@@ -25,7 +25,7 @@ export interface Film {
   readonly journal: readonly JournalRow[]
   /** The unit that runs etcd, as after `journalctl -u`. */
   readonly unit: string
-  readonly breaches: readonly Breach[]
+  readonly violations: readonly PlaybackViolation[]
 }
 
 /** A step of the film: a sentence and its pictures. */
@@ -45,7 +45,7 @@ export interface JournalRow {
 }
 
 /** What a film is made of. */
-export interface FilmSource {
+export interface PlaybackSource {
   readonly events: Iterable<Recorded>
   readonly cast: readonly Cast[]
   readonly story: Story
@@ -62,7 +62,7 @@ export interface FilmSource {
 }
 
 /** Makes the film of a run. */
-export function filmOf(source: FilmSource): Film {
+export function playbackOf(source: PlaybackSource): Playback {
   const { events, cast, story, violations, changedAt, pauses, moments } = source
   const all = [...events]
   const names = new Set(cast.map(({ name }) => name))
@@ -84,7 +84,7 @@ export function filmOf(source: FilmSource): Film {
     hasTerms: new Set(leading).size > 1,
     journal: journalOf(all, names),
     unit: unitOf(all),
-    breaches: breachesOf(violations, all, turns),
+    violations: violationsOf(violations, all, turns),
   }
 }
 
@@ -108,7 +108,7 @@ function stopsOf(told: readonly Told[], pictures: readonly Picture[]): readonly 
   })
 }
 
-function bootsOf(events: readonly Recorded[], cast: readonly Cast[]): Film['boots'] {
+function bootsOf(events: readonly Recorded[], cast: readonly Cast[]): Playback['boots'] {
   const boots = new Map<string, SimTime[]>(cast.map(({ name }) => [name, []]))
   for (const { t, machine, event } of events) {
     if (event.kind === 'machine.powered-on') boots.get(machine ?? '')?.push(t)

@@ -4,7 +4,7 @@ import type { Violation } from '../../invariants/invariant.ts'
 import type { Turn } from './key-events.ts'
 
 /** A broken rule, and how it came to this. */
-export interface Breach {
+export interface PlaybackViolation {
   readonly seq: number
   readonly t: SimTime
   /** Name of the invariant. */
@@ -19,14 +19,14 @@ export interface Breach {
   readonly causes: readonly { readonly t: SimTime; readonly say: string }[]
 }
 
-const MOST_CAUSES = 8
+const MAX_CAUSES = 8
 
 /** The first breach of each rule, in order. */
-export function breachesOf(
+export function violationsOf(
   violations: readonly Violation[],
   events: readonly Recorded[],
   turns: readonly Turn[],
-): readonly Breach[] {
+): readonly PlaybackViolation[] {
   const bySeq = new Map(events.map((recorded) => [recorded.seq, recorded]))
   const seen = new Set<string>()
   return violations.flatMap(({ invariant, claim, summary, at, seq, causes }) => {
@@ -43,7 +43,7 @@ export function breachesOf(
         claim: summary ?? claim,
         short: shorten(invariant, shown),
         machines,
-        causes: involved.slice(-MOST_CAUSES).map(({ t, say }) => ({ t, say })),
+        causes: involved.slice(-MAX_CAUSES).map(({ t, say }) => ({ t, say })),
       },
     ]
   })

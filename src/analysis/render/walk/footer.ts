@@ -1,4 +1,4 @@
-import { sayMoment, saySpan } from '../../../base/text/format-time.ts'
+import { formatTime, formatElapsed } from '../../../base/text/format-time.ts'
 import { seconds } from '../../../base/time.ts'
 import { sayPattern } from '../../../world/trace/pattern.ts'
 import { troubleLines } from '../format-diagnosis.ts'
@@ -25,7 +25,7 @@ export function walkFooter(
     ...wrapped(look, {
       first: ' fingerprint',
       indent: INDENT,
-      text: `${summary.fingerprint} after ${sayMoment(summary.endedAt, summary.endedAt)}`,
+      text: `${summary.fingerprint} after ${formatTime(summary.endedAt, summary.endedAt)}`,
     }),
     ...sayNext(look, summary),
   ]
@@ -86,7 +86,7 @@ function sayChecks(look: LineLook, { checks }: WalkSummary): readonly string[] {
 function sayRegistry(look: LineLook, { started, entries }: WalkRegistry): readonly string[] {
   const items = entries.map(({ url, ttlSeconds }) => ({
     text:
-      lastPart(hostOf(url)) + (ttlSeconds === null ? '' : ` for ${saySpan(seconds(ttlSeconds))}`),
+      lastPart(hostOf(url)) + (ttlSeconds === null ? '' : ` for ${formatElapsed(seconds(ttlSeconds))}`),
     style: 'registry' as const,
   }))
   // Lifetimes and the mark are those of 0.4: sized discovery knows neither.

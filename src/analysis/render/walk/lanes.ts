@@ -1,4 +1,4 @@
-import { momentWidth, sayMoment } from '../../../base/text/format-time.ts'
+import { momentWidth, formatTime } from '../../../base/text/format-time.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { widthOf } from '../display-width.ts'
 import { fitted, fitting, type Label } from '../label.ts'
@@ -10,7 +10,7 @@ import { type ArrowRow, DISCOVERY, type MarkRow } from './row.ts'
 const WIDEST = 100
 /** Below this many columns there is one line per event. */
 const LEAST_WIDTH = 60
-const MOST_MACHINES = 6
+const MAX_MACHINES = 6
 /** Lanes closer than this have no room for a word. */
 const LEAST_SPACING = 10
 
@@ -32,7 +32,7 @@ export function planLanes(
   look: LineLook,
   { machines, discovery, longest }: LanePlan,
 ): Lanes | undefined {
-  if (look.width < LEAST_WIDTH || machines.length > MOST_MACHINES) return undefined
+  if (look.width < LEAST_WIDTH || machines.length > MAX_MACHINES) return undefined
   const names = [...(discovery ? [DISCOVERY] : []), ...machines.map(({ name }) => name)]
   if (names.length === 0) return undefined
   const left = momentWidth(longest) + 5
@@ -80,7 +80,7 @@ export function laneHead(lanes: Lanes): string {
 /** One row with all lanes. */
 export function laneRow(lanes: Lanes, row: MarkRow | ArrowRow): string {
   const line = new Line(lanes.look)
-  const moment = sayMoment(row.t, lanes.longest)
+  const moment = formatTime(row.t, lanes.longest)
   line.put(1 + momentWidth(lanes.longest) - moment.length, moment)
   notePower(lanes, row)
   for (const [name, column] of lanes.columns) {

@@ -1,4 +1,4 @@
-import { momentWidth, sayMoment } from '../../../base/text/format-time.ts'
+import { momentWidth, formatTime } from '../../../base/text/format-time.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { fitted, type Label } from '../label.ts'
 import { Line, type LineLook, wrapped } from '../line.ts'
@@ -7,7 +7,7 @@ import type { ArrowRow, MarkRow, NoteRow } from './row.ts'
 /** One line per event: `1.917s m2 -> discovery PUT 10.10.10.2`. */
 export function listRow(look: LineLook, row: MarkRow | ArrowRow, longest: SimTime): string {
   const line = new Line(look)
-  const moment = sayMoment(row.t, longest)
+  const moment = formatTime(row.t, longest)
   const column = line.put(1 + momentWidth(longest) - moment.length, moment) + 1
   line.put(column, fitted(sayRow(row), look.width - column, look.ascii), row.style)
   return line.finish()
@@ -16,7 +16,7 @@ export function listRow(look: LineLook, row: MarkRow | ArrowRow, longest: SimTim
 /** A note about the whole world, on as many lines as it needs. */
 export function noteLines(look: LineLook, row: NoteRow, longest: SimTime): readonly string[] {
   const { text, style } = row
-  const first = ` ${sayMoment(row.t, longest).padStart(momentWidth(longest))}`
+  const first = ` ${formatTime(row.t, longest).padStart(momentWidth(longest))}`
   return wrapped(look, { first, indent: first.length + 2, text, style })
 }
 

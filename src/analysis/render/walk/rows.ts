@@ -3,7 +3,7 @@ import type { HttpRequested } from '../../../sim/network/event.ts'
 import type { ConnectionFailure } from '../../../sim/network/http.ts'
 import type { Recorded } from '../../../world/trace/event.ts'
 import type { Violation } from '../../invariants/invariant.ts'
-import { isShownAsNote, sayFaultEnd, sayIntervention } from '../format-action.ts'
+import { isShownAsNote, sayFaultEnd, formatAction } from '../format-action.ts'
 import { type Command, commandOf, rpcOf, sayEnded, sayPrinted } from '../format-etcdctl.ts'
 import { sayFailure } from '../format-event.ts'
 import {
@@ -145,7 +145,7 @@ function rowOf(telling: Telling, recorded: Recorded): WalkRow | undefined {
         return unlessTold(telling, event.does.id, givenUp(telling, t, event.does.id))
       }
       if (!isShownAsNote(event.does)) return undefined
-      return { kind: 'note', t, text: `! ${sayIntervention(event.does)}`, style: 'plain' }
+      return { kind: 'note', t, text: `! ${formatAction(event.does)}`, style: 'plain' }
     case 'fault.healed':
       if (!isShownAsNote(event.does)) return undefined
       return { kind: 'note', t, text: `! ${sayFaultEnd(event.does)}`, style: 'plain' }

@@ -21,12 +21,12 @@ import { goOn } from './v3/continuations.ts'
 import { settleCalls } from './v3/serve.ts'
 
 /** Bytes of a request's first line, without its end, that the client port reads to tell protocols apart. */
-const MOST_FIRST_LINE = 4094
+const MAX_FIRST_LINE = 4094
 const VERSION = ' HTTP/1.1'
 
 /** Source: cmux v0.1.4, matchers.go, matchHTTP1; measured with etcd 3.4.23. */
 const isTooLong = ({ method, path }: HttpRequest): boolean =>
-  method.length + 1 + path.length + VERSION.length > MOST_FIRST_LINE
+  method.length + 1 + path.length + VERSION.length > MAX_FIRST_LINE
 
 /** Handles a request to either port; one to the client port waits until that is open. */
 export function serve(server: ApiMember, asked: HeldRequest, system: System): void {
@@ -113,7 +113,7 @@ export function publish(server: ApiMember, system: System): void {
 }
 
 /** Most turns of a publication that finds its server stopping; chance ends it long before. */
-const MOST_TURNS = 20
+const MAX_TURNS = 20
 
 /**
  * The server stops before its publication was applied. Two things end each try, that its request is
@@ -125,7 +125,7 @@ const MOST_TURNS = 20
 export function abortPublication({ serving, raft }: ApiMember, system: System): void {
   if (serving.isReady) return
   const isCancelled = () => raft.leader === 0 && system.draw('go-select', 0, 1) === 1
-  for (let turn = 0; turn < MOST_TURNS && isCancelled(); turn += 1) {
+  for (let turn = 0; turn < MAX_TURNS && isCancelled(); turn += 1) {
     say(system, 'E', 'etcdserver', 'publish error: etcdserver: request cancelled')
   }
   say(system, 'I', 'etcdserver', 'aborting publish because server is stopped')

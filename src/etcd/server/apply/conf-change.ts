@@ -83,11 +83,11 @@ export function applyChange(
   applyConfChange(replica.raft, isTold ? change : nothingOf(change))
   takeChange(replica, wanted, system)
   const { name } = replica.config
-  const { clusterId: lineage, members } = replica.membership
+  const { clusterId, members } = replica.membership
   const { index } = replica.applied
   let hash = 0
   for (const id of [...members.keys()].sort(compareIds)) hash = hashText(id, hash)
-  tell(system, { kind: 'membership.applied', name, lineage, index, members: hash })
+  tell(system, { kind: 'membership.applied', name, clusterId, index, members: hash })
   return { kind: 'done' }
 }
 

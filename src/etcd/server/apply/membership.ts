@@ -62,7 +62,7 @@ export const CHANGE_REFUSALS = {
 export type ChangeRefusal = keyof typeof CHANGE_REFUSALS
 
 /** Learners that a cluster may have. Source: etcd v3.4.23, membership/cluster.go, maxLearners. */
-const MOST_LEARNERS = 1
+const MAX_LEARNERS = 1
 
 /**
  * Whether a change may be applied; asked when its entry is applied, by every member alike.
@@ -79,7 +79,7 @@ export function refusalOf(
     case 'add':
       if (known !== undefined) return 'id-exists'
       if (usesUrlOf(members.values(), member)) return 'peer-url-exists'
-      return member.isLearner && countLearners(members.values()) >= MOST_LEARNERS
+      return member.isLearner && countLearners(members.values()) >= MAX_LEARNERS
         ? 'too-many-learners'
         : undefined
     case 'promote':

@@ -11,7 +11,7 @@ const SYNCS_OF_START = 11
 const SYNCS_OF_RESTART = 8
 /** How long it takes besides to make the files and start Raft. Measured, fixtures/etcd-v2. */
 const LEAST_START_US = ms(5)
-const MOST_START_US = ms(40)
+const MAX_START_US = ms(40)
 
 /** Begins to make the files that Raft needs. */
 export function startStep(plan: RaftPlan, system: System): StartingStep {
@@ -26,6 +26,6 @@ export function afterInput(step: StartingStep, input: ProgramInput, system: Syst
   const syncsLeft = step.syncsLeft - 1
   if (syncsLeft > 0) system.disk.sync()
   else
-    system.setTimer(START_TIMER, 0, system.draw('raft-start-time', LEAST_START_US, MOST_START_US))
+    system.setTimer(START_TIMER, 0, system.draw('raft-start-time', LEAST_START_US, MAX_START_US))
   return { kind: 'starting', plan: step.plan, syncsLeft }
 }

@@ -4,7 +4,7 @@ import { logLine, type OutputLine } from './output-line.ts'
 import { addressOf } from './urls.ts'
 
 /** Source: etcd v3.4.23, embed/config.go, maxElectionMs. */
-const MOST_ELECTION_MS = 50_000n
+const MAX_ELECTION_MS = 50_000n
 
 /** The one failed check that is followed by an explanation. */
 export const UNSET_ADVERTISE =
@@ -84,8 +84,8 @@ function wrongTimes(settings: Settings): string | undefined {
   if (5n * heartbeatMs > electionMs) {
     return `${election} should be at least as 5 times as --heartbeat-interval[${heartbeatMs}ms]`
   }
-  if (electionMs > MOST_ELECTION_MS) {
-    return `${election} is too long, and should be set less than ${MOST_ELECTION_MS}ms`
+  if (electionMs > MAX_ELECTION_MS) {
+    return `${election} is too long, and should be set less than ${MAX_ELECTION_MS}ms`
   }
   return undefined
 }

@@ -120,8 +120,8 @@ type ValueReading =
 const WHOLE =
   /^[+-]?(?:0[xX](?:_?[\da-fA-F])+|0[bB](?:_?[01])+|0[oO]?(?:_?[0-7])+|0|[1-9](?:_?\d)*)$/
 const DURATION = /^[+-]?(?:0|(?:(?:\d+\.?\d*|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/
-const MOST_UNSIGNED = 2n ** 64n - 1n
-const MOST_SIGNED = 2n ** 63n - 1n
+const MAX_UNSIGNED = 2n ** 64n - 1n
+const MAX_SIGNED = 2n ** 63n - 1n
 
 /**
  * Reads the value of a flag. Numbers come out in decimal, switches as `true` or `false`, lists of
@@ -143,9 +143,9 @@ function readFlagValue(spec: FlagSpec, text: string, current: string): ValueRead
         : { kind: 'value', value: String(parseGoBool(text)) }
     case 'unsigned':
       if (/^[+-]/.test(text)) return wrong('parse error')
-      return readWhole(text, 0n, MOST_UNSIGNED)
+      return readWhole(text, 0n, MAX_UNSIGNED)
     case 'signed':
-      return readWhole(text, -MOST_SIGNED - 1n, MOST_SIGNED)
+      return readWhole(text, -MAX_SIGNED - 1n, MAX_SIGNED)
     case 'unsigned-32':
       return readUnsigned32(text)
     case 'duration':
@@ -181,7 +181,7 @@ function isSpan(text: string): boolean {
   for (const [, count = '', unit = ''] of text.matchAll(/([\d.]+)([a-zµμ]+)/g)) {
     total += Number(count) * (SECONDS[unit] ?? 0)
   }
-  return total < Number(MOST_SIGNED) / 1e9
+  return total < Number(MAX_SIGNED) / 1e9
 }
 
 const wrong = (why: string): ValueReading => ({ kind: 'wrong', why })

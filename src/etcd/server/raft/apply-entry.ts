@@ -17,7 +17,7 @@ export function applyEntry(server: RaftMember, entry: Entry, system: System): vo
   // After a restart from a snapshot the log may still hold what it contains.
   if (index <= server.applied.index) return
   const { name } = server.config
-  const lineage = server.membership.clusterId
+  const clusterId = server.membership.clusterId
   const { command, id, isRoutine, digest } = viewEntry(entry)
   server.applied = { index, term }
   const { rules, backend } = server
@@ -34,7 +34,7 @@ export function applyEntry(server: RaftMember, entry: Entry, system: System): vo
   if (command.api === 'v3') saySlowApply(server, command.logged, applied, system)
   const report = isRoutine ? tellRoutine : tell
   const store = digestState(server)
-  report(system, { kind: 'raft.applied', name, lineage, index, term, digest, store })
+  report(system, { kind: 'raft.applied', name, clusterId, index, term, digest, store })
 }
 
 /** 32-bit hash of both key spaces; who uses the one alone is as if the other were not there. */

@@ -37,23 +37,23 @@ const isFollowing = (seen: RaftEvent): boolean => seen.kind === 'became-follower
 
 function tellObservation(server: RaftMember, seen: RaftEvent, system: System): void {
   const { name } = server.config
-  const lineage = server.membership.clusterId
+  const clusterId = server.membership.clusterId
   switch (seen.kind) {
     case 'became-follower':
-      tell(system, { kind: 'raft.became-follower', name, lineage, term: seen.term, from: '' })
+      tell(system, { kind: 'raft.became-follower', name, clusterId, term: seen.term, from: '' })
       return
     case 'became-candidate':
     case 'became-leader':
-      tell(system, { kind: `raft.${seen.kind}`, name, lineage, term: seen.term })
+      tell(system, { kind: `raft.${seen.kind}`, name, clusterId, term: seen.term })
       return
     case 'vote-granted': {
       if (seen.message.kind !== 'vote') return
       const candidate = idOf(server.membership, seen.message.from)
-      tell(system, { kind: 'raft.voted', name, lineage, term: seen.term, candidate })
+      tell(system, { kind: 'raft.voted', name, clusterId, term: seen.term, candidate })
       return
     }
     case 'log-conflict':
-      tell(system, { kind: 'raft.truncated', name, lineage, from: seen.index })
+      tell(system, { kind: 'raft.truncated', name, clusterId, from: seen.index })
       return
     default:
   }
@@ -66,12 +66,12 @@ export function reportAppended(
   system: System,
 ): void {
   const { name } = server.config
-  const lineage = server.membership.clusterId
+  const clusterId = server.membership.clusterId
   for (const entry of entries) {
     const { index, term } = entry
     const { isRoutine, name: command, digest } = viewEntry(entry)
     const report = isRoutine ? tellRoutine : tell
-    report(system, { kind: 'raft.appended', name, lineage, index, term, command, digest })
+    report(system, { kind: 'raft.appended', name, clusterId, index, term, command, digest })
   }
 }
 

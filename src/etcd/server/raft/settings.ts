@@ -6,9 +6,9 @@ import type { Etcd34Rules } from '../bug-hooks.ts'
 import type { Config } from '../options/config.ts'
 
 /** Bytes of entries in one append. Source: etcd v3.4.23, etcdserver/raft.go, maxSizePerMsg. */
-const MOST_BYTES = 1024 * 1024
+const MAX_BYTES = 1024 * 1024
 /** Appends in flight per peer. Source: the same, maxInflightMsgs. */
-const MOST_IN_FLIGHT = 512
+const MAX_IN_FLIGHT = 512
 
 /**
  * Raft as etcd 3.4 runs it.
@@ -20,10 +20,10 @@ export function raftSettings(config: Config, rules: Etcd34Rules, raftId: number)
     id: raftId,
     electionTicks: config.electionTicks,
     heartbeatTicks: 1,
-    maxSizePerMessage: MOST_BYTES,
+    maxSizePerMessage: MAX_BYTES,
     maxCommittedSizePerReady: 0,
     maxUncommittedSize: 0,
-    maxInflightMessages: MOST_IN_FLIGHT,
+    maxInflightMessages: MAX_IN_FLIGHT,
     maxInflightBytes: 0,
     applied: 0,
     checkQuorum: true,

@@ -21,8 +21,8 @@ import {
 import { pickStream, writeTo } from './stream-writer.ts'
 
 /** Posts to one member at a time, and how many more may wait. Source: api/rafthttp/pipeline.go. */
-const MOST_POSTS = 4
-const MOST_QUEUED = 64
+const MAX_POSTS = 4
+const MAX_QUEUED = 64
 
 /**
  * What an append on a stream counts for in the statistics: the time to write it into a buffer, not
@@ -79,12 +79,12 @@ function lost(message: Message): readonly TransportReport[] {
 
 /** Posts a message when a worker is free, or lets it wait; false when too many wait already. */
 function offer(transport: Transport, link: RemoteLink, message: Message, system: System): boolean {
-  if (link.posts < MOST_POSTS) {
+  if (link.posts < MAX_POSTS) {
     if (!post(transport, link, { path: '/raft', message }, system)) return false
     link.posts += 1
     return true
   }
-  if (link.queued.length >= MOST_QUEUED) return false
+  if (link.queued.length >= MAX_QUEUED) return false
   link.queued = [...link.queued, message]
   return true
 }

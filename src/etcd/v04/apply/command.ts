@@ -28,7 +28,7 @@ export interface JoinCommand extends Command {
    * Identity of a newly founded cluster, in the founder's own join only; null in all others. The
    * simulation's own: it is no part of the JSON on the wire.
    */
-  readonly lineage: string | null
+  readonly clusterId: string | null
 }
 
 export interface RemoveCommand extends Command {

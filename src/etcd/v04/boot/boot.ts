@@ -52,7 +52,7 @@ function bootServer(config: Config, rules: Etcd04Rules, system: System): Server 
   const boot: BootKind = loaded.isRestart ? 'restart' : 'first'
   tell(system, configured(config, loaded.isRestart))
   if (boot === 'restart') {
-    replayLog(server, loaded.lineage, system)
+    replayLog(server, loaded.clusterId, system)
     takeReplayTime('replay-time', system)
   } else if (server.standby.info.isRunning) {
     beginOpening(server, 'standby', system)

@@ -30,9 +30,9 @@ const OPENING_TIME_US = { from: ms(1), to: ms(3) }
 export function found(server: Server, system: System): void {
   const { name } = server.config
   say(system, 'INFO', `${name} is starting a new cluster`)
-  const lineage = `${system.machine}@${system.monotonic()}`
-  server.lineage = lineage
-  tell(system, { kind: 'cluster.created', name, lineage, token: server.token })
+  const clusterId = `${system.machine}@${system.monotonic()}`
+  server.clusterId = clusterId
+  tell(system, { kind: 'cluster.created', name, clusterId, token: server.token })
   beginOpening(server, 'founder', system)
 }
 
@@ -110,10 +110,10 @@ export function enterStandbyMode(server: Server, system: System): void {
 
 /** Leads term 0 at once, without an election, over a log that begins with the own join. */
 function leadAlone(server: Server, system: System): void {
-  const { config, lineage } = server
+  const { config, clusterId } = server
   const own = { member: config.name, peerUrl: config.peer.url, clientUrl: config.client.url }
   server.joinIndex = 1
-  feed(server, { kind: 'bootstrap', command: joinCommand(own, lineage), requestId: 0 }, system)
+  feed(server, { kind: 'bootstrap', command: joinCommand(own, clusterId), requestId: 0 }, system)
   const settings = { name: 'etcd:setClusterConfig', config: config.cluster } as const
   propose(server, command<ConfigCommand>(settings), system)
 }

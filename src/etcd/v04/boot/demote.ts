@@ -76,7 +76,7 @@ function beginReturn(server: Server, joinIndex: number, system: System): void {
     endReturn(server, system)
     return
   }
-  replayLog(server, loaded.lineage, system)
+  replayLog(server, loaded.clusterId, system)
   takeReplayTime('return-time', system)
 }
 

@@ -25,13 +25,13 @@ export function renderJoinRequest({ member, peerUrl, clientUrl }: JoinRequest): 
 }
 
 /** A founder's or joiner's command; `lineage` for the founder's own only. */
-export function joinCommand(request: JoinRequest, lineage: string | null): JoinCommand {
+export function joinCommand(request: JoinRequest, clusterId: string | null): JoinCommand {
   return command<JoinCommand>({
     ...request,
     name: 'etcd:join',
     minVersion: PEER_VERSION,
     maxVersion: PEER_VERSION,
-    lineage,
+    clusterId,
   })
 }
 
@@ -59,7 +59,7 @@ export function readJoinRequest(body: string): JoinReading {
     clientUrl: textField(fields, 'etcdURL'),
     minVersion: numberField(fields, 'minVersion'),
     maxVersion: numberField(fields, 'maxVersion'),
-    lineage: null,
+    clusterId: null,
   })
   return { kind: 'command', command: joining }
 }

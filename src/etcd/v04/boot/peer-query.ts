@@ -46,7 +46,7 @@ export type QueryResult =
   | { readonly kind: 'lost'; readonly reason: 'too-many' | 'no-location' }
 
 /** Source: etcd v0.4.9, server/client.go, doAndFollowRedirects. */
-const MOST_REQUESTS = 10
+const MAX_REQUESTS = 10
 
 const HEADERS: Headers = [
   ['User-Agent', 'Go-http-client/1.1'],
@@ -130,7 +130,7 @@ export function advanceQuery(
 function redirect(config: Config, query: PeerQuery, system: System): QueryResult | undefined {
   const url = query.location === '' ? undefined : resolveLocation(query.url, query.location)
   if (url === undefined) return { kind: 'lost', reason: 'no-location' }
-  if (query.requestCount >= MOST_REQUESTS) return { kind: 'lost', reason: 'too-many' }
+  if (query.requestCount >= MAX_REQUESTS) return { kind: 'lost', reason: 'too-many' }
   sendQuery(config, query, url, system)
   return undefined
 }

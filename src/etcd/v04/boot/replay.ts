@@ -3,7 +3,7 @@ import type { System } from '../../../sim/host/system.ts'
 import { entryAt } from '../../goraft/log.ts'
 import { addPeer } from '../../goraft/membership.ts'
 import { isEtcdCommand } from '../apply/command.ts'
-import { learnLineage } from '../raft/cluster-id.ts'
+import { learnClusterId } from '../raft/cluster-id.ts'
 import { driveRaft } from '../raft/raft-driver.ts'
 import { memberNames } from '../registry.ts'
 import type { Server } from '../state.ts'
@@ -29,16 +29,16 @@ export function takeReplayTime(occasion: 'replay-time' | 'return-time', system: 
  *
  * Source: etcd v0.4.9, goraft, server.go, Init.
  */
-export function replayLog(server: Server, savedLineage: string, system: System): void {
-  const lineage = savedLineage === '' ? foundingLineage(server) : savedLineage
-  learnLineage(server, lineage, system)
+export function replayLog(server: Server, savedClusterId: string, system: System): void {
+  const clusterId = savedClusterId === '' ? foundingClusterId(server) : savedClusterId
+  learnClusterId(server, clusterId, system)
   for (const name of memberNames(server)) addPeer(server.raft, name, system.monotonic())
   driveRaft(server, system)
 }
 
 /** Lineage in the founder's join, the first entry of an uncompacted log. */
-function foundingLineage(server: Server): string | null {
+function foundingClusterId(server: Server): string | null {
   const command = entryAt(server.raft.log, 1)?.command
   if (command === undefined || !isEtcdCommand(command)) return null
-  return command.name === 'etcd:join' ? command.lineage : null
+  return command.name === 'etcd:join' ? command.clusterId : null
 }

@@ -24,7 +24,7 @@ export interface Snapshot {
   /** Where the log file begins that belongs to it: index right before its first record. */
   readonly startIndex: number
   readonly startTerm: number
-  readonly lineage: string
+  readonly clusterId: string
   readonly store: SavedStore
 }
 
@@ -33,7 +33,7 @@ export interface LoadedData {
   readonly raft: GoRaft
   readonly store: Store
   /** Empty: none yet. */
-  readonly lineage: string
+  readonly clusterId: string
   readonly logFileStart: number
   /** The log was not empty: this member has been one before. */
   readonly isRestart: boolean
@@ -70,7 +70,7 @@ export function load(settings: RaftSettings, files: DataFiles, disk: Disk): Load
   return {
     raft,
     store: snapshot === undefined ? createStore('0.4') : recoverStore(snapshot.store),
-    lineage: snapshot?.lineage ?? '',
+    clusterId: snapshot?.clusterId ?? '',
     logFileStart: startIndex,
     isRestart: entries.length > 0 || snapshot !== undefined,
   }
@@ -107,10 +107,10 @@ export function persistConf(server: Server, system: System): void {
  */
 export function persistSnapshot(server: Server, system: System, mark: SnapshotMetadata): void {
   const { index, term, startIndex, startTerm } = mark
-  const { lineage, raft, config } = server
+  const { clusterId, raft, config } = server
   const members = [config.name, ...raft.peers.keys()]
   const store = saveStore(server.store)
-  writeSnapshot(server, system, { index, term, members, startIndex, startTerm, lineage, store })
+  writeSnapshot(server, system, { index, term, members, startIndex, startTerm, clusterId, store })
 }
 
 /** Writes a snapshot that the leader sent; the log begins behind it. */

@@ -16,7 +16,7 @@ import { applyEntry } from '../apply/apply.ts'
 import { type EtcdCommand, isEtcdCommand } from '../apply/command.ts'
 import type { Outcome } from '../apply/outcome.ts'
 import type { Server, Waiting } from '../state.ts'
-import { learnLineage } from './cluster-id.ts'
+import { learnClusterId } from './cluster-id.ts'
 import { persistCut, persistEntries } from './persistence.ts'
 import { reportObservation } from './raft-report.ts'
 import { awaitSnapshot } from './snapshot-ticker.ts'
@@ -86,7 +86,7 @@ interface Finished {
 
 function commit(server: Server, entry: LogEntry, system: System): Outcome {
   const { index, term, command } = entry
-  const { lineage } = server
+  const { clusterId } = server
   const { name } = server.config
   const outcome = applyEntry(server, entry, system)
   awaitSnapshot(server, system)
@@ -95,7 +95,7 @@ function commit(server: Server, entry: LogEntry, system: System): Outcome {
   const report = isRoutine ? tellRoutine : tell
   const digest = digestOf(entry)
   const store = digestStore(server.store)
-  report(system, { kind: 'raft.applied', name, lineage, index, term, digest, store })
+  report(system, { kind: 'raft.applied', name, clusterId, index, term, digest, store })
   return outcome
 }
 
@@ -188,15 +188,15 @@ function reportAppended(server: Server, entry: LogEntry, system: System): void {
   const { index, term, command } = entry
   const { name } = server.config
   if (isEtcdCommand(command) && command.name === 'etcd:join') {
-    learnLineage(server, command.lineage, system)
+    learnClusterId(server, command.clusterId, system)
   }
   const report = command.name === 'etcd:sync' ? tellRoutine : tell
   const digest = digestOf(entry)
-  const { lineage } = server
+  const { clusterId } = server
   report(system, {
     kind: 'raft.appended',
     name,
-    lineage,
+    clusterId,
     index,
     term,
     command: command.name,
@@ -206,10 +206,10 @@ function reportAppended(server: Server, entry: LogEntry, system: System): void {
 
 function reportTruncated(server: Server, from: number, system: System): void {
   const { name } = server.config
-  const { lineage } = server
-  tell(system, { kind: 'raft.truncated', name, lineage, from })
+  const { clusterId } = server
+  tell(system, { kind: 'raft.truncated', name, clusterId, from })
   // Without its founding entry a member belongs to no cluster yet.
-  if (from <= 1) server.lineage = ''
+  if (from <= 1) server.clusterId = ''
 }
 
 /** First line of what the Go runtime prints. */

@@ -24,8 +24,8 @@ export function reportObservation(server: Server, seen: Observation, system: Sys
       reportState(server, seen, system)
       return
     case 'campaigned': {
-      const { lineage } = server
-      tell(system, { kind: 'raft.became-candidate', name, lineage, term: seen.term })
+      const { clusterId } = server
+      tell(system, { kind: 'raft.became-candidate', name, clusterId, term: seen.term })
       return
     }
     case 'term-started':
@@ -38,7 +38,7 @@ export function reportObservation(server: Server, seen: Observation, system: Sys
       return
     case 'voted': {
       const { term, candidate } = seen
-      tell(system, { kind: 'raft.voted', name, lineage: server.lineage, term, candidate })
+      tell(system, { kind: 'raft.voted', name, clusterId: server.clusterId, term, candidate })
       return
     }
     case 'peer-added':
@@ -58,12 +58,12 @@ export function reportObservation(server: Server, seen: Observation, system: Sys
 
 function reportState(server: Server, seen: Reported<'state-changed'>, system: System): void {
   const { name } = server.config
-  const { lineage, raft } = server
+  const { clusterId, raft } = server
   const { from, to } = seen
   say(system, 'INFO', `${name}: state changed from '${from}' to '${to}'.`)
   const { term } = raft
-  if (to === 'follower') tell(system, { kind: 'raft.became-follower', name, lineage, term, from })
-  if (to === 'leader') tell(system, { kind: 'raft.became-leader', name, lineage, term })
+  if (to === 'follower') tell(system, { kind: 'raft.became-follower', name, clusterId, term, from })
+  if (to === 'leader') tell(system, { kind: 'raft.became-leader', name, clusterId, term })
 }
 
 function reportPeer(

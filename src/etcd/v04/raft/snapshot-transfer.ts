@@ -9,7 +9,7 @@ import { renderError } from '../../v2store/error.ts'
 import { recoverStore } from '../../v2store/snapshot.ts'
 import { clearWatchers } from '../../v2store/watch.ts'
 import type { Server } from '../state.ts'
-import { learnLineage } from './cluster-id.ts'
+import { learnClusterId } from './cluster-id.ts'
 import { isSnapshot, loadSnapshot, persistRecovery } from './persistence.ts'
 import { endpointOf, linkTo } from './transporter.ts'
 
@@ -76,6 +76,6 @@ export function recover(server: Server, message: SnapshotRecoveryRequest, system
   server.store = recoverStore(state.store)
   server.members = new Map()
   for (const link of server.links.values()) link.endpoint = undefined
-  learnLineage(server, state.lineage, system)
+  learnClusterId(server, state.clusterId, system)
   persistRecovery(server, system, state)
 }

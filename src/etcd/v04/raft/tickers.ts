@@ -146,7 +146,7 @@ export function catchUpHeartbeats(server: Server, term: number, system: System):
  * What this member will do without a timer: take a snapshot, let a key expire, warn of late heartbeats, and,
  * as a leader, warn of peers that it misses and remove them. See `Program.leftUntil`.
  */
-export function leftUntil(server: Server, system: System): readonly number[] {
+export function fastForwardLimits(server: Server, system: System): readonly number[] {
   const { raft, config, store } = server
   const now = system.monotonic()
   const entriesLeft = config.snapshotCount - (raft.commitIndex - raft.snapshotIndex)

@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline'
 import { scoreBugs, shrinkScored } from '../../../harness/explore/bug-detection.ts'
 import { sayRule } from '../../../harness/explore/failure.ts'
 import { BUGS, findBugs } from '../../../world/bugs/registry.ts'
-import type { BugSwitch } from '../../../world/runtime/bug-hooks.ts'
+import type { InjectedBug } from '../../../world/runtime/bug-hooks.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
 /** What `etcdsim bugs` was asked. */
@@ -44,8 +44,8 @@ export async function bugs(
     }
     return 0
   }
-  const calm = named.filter(({ isCalm }) => isCalm !== undefined)
-  for (const { name, isCalm } of calm) out(`not looked for: ${name}: ${isCalm}\n`)
+  const calm = named.filter(({ fuzzExemption }) => fuzzExemption !== undefined)
+  for (const { name, fuzzExemption } of calm) out(`not looked for: ${name}: ${fuzzExemption}\n`)
   const chosen = named.filter((bug) => !calm.includes(bug))
   const jobs = again === undefined ? 1 : Math.min(options.jobs ?? cores, chosen.length)
   const { count, sizes } = await (jobs > 1
@@ -59,7 +59,7 @@ export async function bugs(
 }
 
 function scoreHere(
-  chosen: readonly BugSwitch[],
+  chosen: readonly InjectedBug[],
   { most = 1000, for: forUs = Number.POSITIVE_INFINITY }: BugsOptions,
   { out, name: program }: Terminal,
 ): Score {
@@ -79,7 +79,7 @@ function scoreHere(
     if (shrunk.isMinimal) sizes.push(shrunk.decisions)
     const size = shrunk.isMinimal ? `${shrunk.decisions} decisions` : 'not yet small'
     const repeat = `${program} run ${found.word} --seed ${found.seed} --bug ${bug.name}`
-    const rule = sayRule(found.breach.rule)
+    const rule = sayRule(found.violation.rule)
     out(`found   ${name} after ${storms} storms, by ${rule}, ${size}: ${repeat}\n`)
   }
   return { count, sizes }
@@ -87,7 +87,7 @@ function scoreHere(
 
 /** The same in several processes of this command, each with its share of the bugs. */
 async function scoreElsewhere(
-  chosen: readonly BugSwitch[],
+  chosen: readonly InjectedBug[],
   jobs: number,
   { most = 1000, for: forUs }: BugsOptions,
   { again: [program = '', ...first] = [], out }: Terminal,

@@ -10,7 +10,7 @@ import { saySeeds } from '../seed-range.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
 /** Seeds of one failure that are listed. */
-const MOST_SEEDS = 30
+const MAX_SEEDS = 30
 
 /**
  * Puts the parts of a job together, from whatever machines they came, and tells them as one. The parts are files
@@ -83,7 +83,7 @@ function failures(failed: readonly RunReport[], program: string): readonly strin
     if (first === undefined) return []
     const seeds = saySeeds(
       alike.map(({ seed }) => seed),
-      MOST_SEEDS,
+      MAX_SEEDS,
     )
     return [
       `${first.file}, seeds ${seeds}: ${first.reasons[0] ?? ''}`,

@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url'
 import { throwIssue } from '../../../base/errors.ts'
 import { parseScenario } from '../../../harness/scenario/parse.ts'
 import { readDocument, readDocumentBeside } from '../../../load-scenario.ts'
-import { PACKAGE_FOLDER, packagedScenarios } from '../../../package.ts'
+import { PACKAGE_FOLDER, builtinScenarios } from '../../../package.ts'
 import { listen } from '../../gateway/ports.ts'
 import { findFile } from '../scenario-files.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
@@ -46,7 +46,7 @@ export async function play(
   const [, link] = /#(.*\bs=.*)$/.exec(word ?? '') ?? []
   const parts = new URLSearchParams(link ?? { p: '1', s: word ?? 'new-cluster' })
   const name = parts.get('s') ?? ''
-  const own = packagedScenarios().includes(name) ? undefined : ownStory(name)
+  const own = builtinScenarios().includes(name) ? undefined : ownStory(name)
   const html = own === undefined ? page : withOwn(page, own)
   if (own !== undefined) parts.set('s', own.name)
   if (seed !== undefined) parts.set('seed', seed)

@@ -2,7 +2,7 @@ import { renderReach } from '../../../analysis/render/reach-table.ts'
 import type { ReachMatrix } from '../../../analysis/render/reachability.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { Simulation } from '../../../harness/run/simulation.ts'
-import { firstBarred, reachNow } from '../../../harness/run/view/reach.ts'
+import { firstBlocked, reachNow } from '../../../harness/run/view/reach.ts'
 import { type MomentWish, runAt, titleOf } from '../run-at.ts'
 import { type ExitCode, type LookWish, lookOf, type Terminal } from '../terminal.ts'
 
@@ -34,7 +34,7 @@ export async function reach(
 
 /** At the end everybody may reach everybody again: then the first time is named when it was otherwise. */
 function sayEarlier(simulation: Simulation, { cells }: ReachMatrix): readonly string[] {
-  const first = cells.every(({ why }) => why === null) ? firstBarred(simulation) : undefined
+  const first = cells.every(({ why }) => why === null) ? firstBlocked(simulation) : undefined
   if (first === undefined) return []
   const { at, from, to } = first
   const time = formatDuration(at)

@@ -32,7 +32,7 @@ export interface ServeCommandOptions {
  * How much garbage may pile up, in percent of what is in use. Old events are most of it: left alone, V8
  * would let a busy world that needs 60 MB take several hundred before it looks.
  */
-const MOST_GARBAGE_PERCENT = 50
+const MAX_GARBAGE_PERCENT = 50
 
 const RECORD_EXAMPLE = '--record session.yaml'
 
@@ -44,7 +44,7 @@ export async function serve(
 ): Promise<ExitCode> {
   const { pace, base, control, at, record, bug: bugs = [] } = options
   findBugs(bugs)
-  setFlagsFromString(`--heap-growing-percent=${MOST_GARBAGE_PERCENT}`)
+  setFlagsFromString(`--heap-growing-percent=${MAX_GARBAGE_PERCENT}`)
   const opened = file === undefined ? threeMembers() : await openScenario(file)
   const seed = options.seed ?? opened.seed
   const scenario = { ...opened, seed, bugs: [...new Set([...opened.bugs, ...bugs])] }
@@ -74,7 +74,7 @@ async function save({ gateway }: Serving, path: string, terminal: Terminal): Pro
   for (const [name, bytes] of files) writeFileSync(join(dirname(path), name), bytes, 'latin1')
   writeWhole({ path, example: RECORD_EXAMPLE }, yaml)
   const { run } = gateway.session
-  const what = `${run.interventions.length} steps, fingerprint ${run.fingerprint}`
+  const what = `${run.actions.length} steps, fingerprint ${run.fingerprint}`
   terminal.err(`Saved ${what}. Repeat them by \`${terminal.name} run ${path}\`.\n`)
 }
 

@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { sayDecisions } from '../../../harness/explore/scenario-size.ts'
 import { nameShrunk, shrink } from '../../../harness/explore/shrink.ts'
-import { writeScenario } from '../../../harness/scenario/write.ts'
+import { serializeScenario } from '../../../harness/scenario/write.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { openScenario } from '../open-scenario.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
@@ -42,15 +42,15 @@ export async function shrinkFile(
     },
   })
   if (terminal.isErrTerminal) terminal.err('\r\x1b[K')
-  const { yaml, files } = writeScenario(nameShrunk(shrunk, `${word}, seed ${seed ?? story.seed}`))
+  const { yaml, files } = serializeScenario(nameShrunk(shrunk, `${word}, seed ${seed ?? story.seed}`))
   writeWhole({ path: to, example }, yaml)
   for (const [name, text] of files) {
     const path = join(dirname(to), name)
     mkdirSync(dirname(path), { recursive: true })
     writeWhole({ path, example }, text)
   }
-  const { breach, decisions, tries, isMinimal } = shrunk
-  terminal.out(`${breach.claim}\n`)
+  const { violation, decisions, tries, isMinimal } = shrunk
+  terminal.out(`${violation.claim}\n`)
   const parts = sayDecisions(shrunk.story)
   const left = isMinimal ? 'nothing can be left out' : 'the time was over before it was smallest'
   terminal.out(`${to}: ${decisions} decisions (${parts}); ${left} (${tries} tries).\n`)

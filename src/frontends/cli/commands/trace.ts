@@ -3,8 +3,8 @@ import type { SimTime } from '../../../base/time.ts'
 import { type Run, runScenario } from '../../../harness/run/run.ts'
 import { exportRun } from '../../../harness/run/view/export.ts'
 import type { EXPORTS } from '../../../harness/run/view/formats.ts'
-import { mermaidOf } from '../../../harness/run/view/mermaid.ts'
-import { traceRun } from '../../../harness/run/view/trace.ts'
+import { renderMermaid } from '../../../harness/run/view/mermaid.ts'
+import { serializeTrace } from '../../../harness/run/view/trace.ts'
 import { packageVersion } from '../../../package.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { eventKindsOf } from '../../../world/trace/event-schema.ts'
@@ -73,10 +73,10 @@ function linesOf(
   part: Part & { readonly format: TraceCommandOptions['format'] },
 ): Iterable<string> {
   const { format, from, to, kinds } = part
-  if (format === 'mermaid') return mermaidOf(run, { from, to })
+  if (format === 'mermaid') return renderMermaid(run, { from, to })
   if (format !== 'ndjson') return exportRun(run, format, { from, to })
   const isWhole = from === undefined && to === undefined && kinds === undefined
-  return isWhole ? traceRun(run, { version: packageVersion() }) : partOf(run, part)
+  return isWhole ? serializeTrace(run, { version: packageVersion() }) : partOf(run, part)
 }
 
 interface Part {
@@ -86,7 +86,7 @@ interface Part {
 }
 
 function* partOf(run: Run, { from = 0, to = Infinity, kinds }: Part): Generator<string> {
-  for (const recorded of run.chronicle) {
+  for (const recorded of run.trace) {
     const { t, event } = recorded
     if (t < from || t > to || kinds?.has(event.kind) === false) continue
     yield formatEvent(recorded)

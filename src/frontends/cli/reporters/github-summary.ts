@@ -11,14 +11,14 @@ export interface JobSummary {
 }
 
 /** Rows of the table: GitHub takes one megabyte of each step. */
-const MOST_ROWS = 100
+const MAX_ROWS = 100
 
 /** Markdown for the page of a job: totals, then a table of failures with what is known about their cause. */
 export function summaryOf({ job, end, count, lines }: JobSummary): string {
   const stop = sayStop(job, end)
   const totals = `${sayTotals(count, job)}${stop === '' ? '' : `, ${stop}`} (${sayVersions(job)})`
   if (lines.length === 0) return `${totals}\n\n`
-  const rows = lines.slice(0, MOST_ROWS).map(rowOf)
+  const rows = lines.slice(0, MAX_ROWS).map(rowOf)
   const left = lines.length - rows.length
   const more = left === 0 ? [] : ['', `... and ${left} more`]
   const head = ['| scenario | seeds | reason | repeat it |', '| --- | --- | --- | --- |']
@@ -33,12 +33,12 @@ function rowOf(failed: FailedLine): string {
 }
 
 /** Characters of one text in a cell. */
-const MOST_TEXT = 1000
+const MAX_TEXT = 1000
 
 /** A text on one line in which nothing is markup. */
 const cell = (text: string): string =>
   text
-    .slice(0, MOST_TEXT)
+    .slice(0, MAX_TEXT)
     .replace(/[\\`*_[\]|]/g, (sign) => `\\${sign}`)
     .replaceAll('&', '&amp;')
     .replaceAll('<', '&lt;')

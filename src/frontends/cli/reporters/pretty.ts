@@ -1,14 +1,14 @@
 import { formatDuration } from '../../../base/text/duration.ts'
 import { commandHere } from '../program-name.ts'
-import { countSeeds, saySeeds, saySpan } from '../seed-range.ts'
+import { countSeeds, saySeeds, formatElapsed } from '../seed-range.ts'
 import type { JobEnd, ReportedJob, Reporter, ReportOutput, RunGroup } from './reporter.ts'
 import { sayStop, sayVersions } from './reporter.ts'
 import { isFine, type RunReport, sayFacts } from './run-report.ts'
 
 /** Failing seeds that are told in full. */
-const MOST_TOLD = 10
+const MAX_TOLD = 10
 /** Pieces of a list of seeds, which may be very long. */
-const MOST_SEEDS = 500
+const MAX_SEEDS = 500
 
 /** A line for each run, or one for all seeds of a scenario; failures with their reasons. */
 export function prettyReporter(output: ReportOutput, job: ReportedJob): Reporter {
@@ -33,7 +33,7 @@ export function prettyReporter(output: ReportOutput, job: ReportedJob): Reporter
       done += 1
       count[report.verdict === 'died' ? 'failed' : report.verdict] += 1
       if (!isFine(report)) failed.push(report.seed)
-      const isShown = progress === undefined || (!isFine(report) && failed.length <= MOST_TOLD)
+      const isShown = progress === undefined || (!isFine(report) && failed.length <= MAX_TOLD)
       const changed = comparing.add(report)
       if (isShown || changed !== undefined) progress?.clear()
       if (isShown) out(`${reportLines(report, output.name, group?.note ?? null).join('\n')}\n`)
@@ -45,10 +45,10 @@ export function prettyReporter(output: ReportOutput, job: ReportedJob): Reporter
       if (seeds === null) return
       const of = `${done} seeds`
       if (failed.length > 0) {
-        out(`failed with ${failed.length} of ${of}: ${saySeeds(failed, MOST_SEEDS)}\n`)
+        out(`failed with ${failed.length} of ${of}: ${saySeeds(failed, MAX_SEEDS)}\n`)
       }
       const word = failed.length === 0 ? 'ok    ' : 'FAILED'
-      const span = `seeds ${saySpan(seeds)}`
+      const span = `seeds ${formatElapsed(seeds)}`
       out(`${word}  ${name.padEnd(22)} ${span}  ${done - failed.length} of ${done} as expected\n`)
     },
     end(end) {

@@ -58,7 +58,7 @@ export interface RunFindings {
 
 /** The report of a run, and of its repetition where it was made. */
 export function reportOf(run: Run, findings: RunFindings): RunReport {
-  const { scenario, seed, end, fingerprint, verdict, command, chronicle } = run
+  const { scenario, seed, end, fingerprint, verdict, command, trace } = run
   const { repetition, comparison, seconds, wantsHistory } = findings
   const details = repetition === null ? [] : sayRepetition(repetition)
   const failures = verdict.kind === 'passed' ? [] : verdict.reasons
@@ -67,7 +67,7 @@ export function reportOf(run: Run, findings: RunFindings): RunReport {
   const own = why === null ? failures : sayKnown(why, failures)
   const reasons = details.length === 0 ? own : [...own, NOT_REPEATABLE]
   const judged = isKnown && details.length === 0 ? 'known' : 'failed'
-  const troubles = reasons.length === 0 ? [] : run.tryCures().map(sayTrouble)
+  const troubles = reasons.length === 0 ? [] : run.verifyFixes().map(sayTrouble)
   const course = reasons.length === 0 ? [] : howItCame(run)
   const told = course.length === 0 ? [] : ['How it came to this:', ...course]
   return {
@@ -79,7 +79,7 @@ export function reportOf(run: Run, findings: RunFindings): RunReport {
       endedAt: end.at,
       events: end.events,
       fingerprint,
-      history: wantsHistory ? historyOf(chronicle) : null,
+      history: wantsHistory ? historyOf(trace) : null,
       seconds,
     },
     reasons,

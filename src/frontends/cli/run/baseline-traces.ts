@@ -36,7 +36,7 @@ export class EarlierTraces {
     const version = versionIn(lines[0] ?? '')
     const before = lines.slice(1, -1)
     let place = 0
-    for (const recorded of run.chronicle) {
+    for (const recorded of run.trace) {
       const now = formatEvent(recorded)
       const then = before[place]
       if (now !== then) return { kind: 'changed', version, message: sayChange(now, then, version) }

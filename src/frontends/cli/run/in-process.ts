@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { reachedIn } from '../../../harness/explore/coverage.ts'
-import { repeatRun } from '../../../harness/run/determinism-check.ts'
+import { checkDeterminism } from '../../../harness/run/determinism-check.ts'
 import { type Run, runScenario } from '../../../harness/run/run.ts'
 import { type Comparison, type RunReport, reportOf } from '../reporters/run-report.ts'
 import type { JobLimits } from './limits.ts'
@@ -40,7 +40,7 @@ export async function* runHere(chunk: RunChunk, how: HowToRun): AsyncGenerator<F
     const begun = performance.now()
     const run = runScenario(scenario, options)
     const seconds = (performance.now() - begun) / 1000
-    const repetition = twice ? repeatRun(run, options) : null
+    const repetition = twice ? checkDeterminism(run, options) : null
     const report = reportOf(run, { repetition, comparison: compare(run), seconds, wantsHistory })
     writeTrace(run, report)
     ledger?.add({ ...report, reached: reachedIn(run) })

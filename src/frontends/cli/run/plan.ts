@@ -1,6 +1,6 @@
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { RunGroup } from '../reporters/reporter.ts'
-import { countSeeds, type SeedSpan, saySpan, seedsOf } from '../seed-range.ts'
+import { countSeeds, type SeedSpan, formatElapsed, seedsOf } from '../seed-range.ts'
 
 /** One run that is to be made. */
 export interface PlannedRun {
@@ -179,7 +179,7 @@ function spanChunks(
       *runs() {
         for (const seed of seedsOf(span)) yield { ...of, seed }
       },
-      words: [of.scenario.file ?? of.scenario.name, '--seeds', saySpan(span)],
+      words: [of.scenario.file ?? of.scenario.name, '--seeds', formatElapsed(span)],
     })
   }
   return chunks

@@ -2,7 +2,7 @@ import { closeSync, mkdirSync, openSync, renameSync, rmSync, writeSync } from 'n
 import { join } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
 import type { Run } from '../../../harness/run/run.ts'
-import { traceRun } from '../../../harness/run/view/trace.ts'
+import { serializeTrace } from '../../../harness/run/view/trace.ts'
 import { packageVersion } from '../../../package.ts'
 import { inBlocks } from '../buffered-output.ts'
 
@@ -45,7 +45,7 @@ export class TraceFolder {
     try {
       const file = openSync(partial, 'w')
       try {
-        for (const block of inBlocks(traceRun(run, { version: this.version }))) {
+        for (const block of inBlocks(serializeTrace(run, { version: this.version }))) {
           writeSync(file, block)
         }
       } finally {

@@ -1,5 +1,5 @@
 import type { WalkPieces } from '../../../analysis/render/walk/walk.ts'
-import type { MachineView, PlacedMember } from '../../../world/runtime/view.ts'
+import type { MachineView, RunningMember } from '../../../world/runtime/view.ts'
 
 /** What an interactive walkthrough shows. */
 export interface PagerView {
@@ -10,7 +10,7 @@ export interface PagerView {
   readonly height: number
   /** The world at the last piece that is shown. */
   readonly machines: readonly MachineView[]
-  readonly members: readonly PlacedMember[]
+  readonly members: readonly RunningMember[]
   /** True: a line for each machine below the picture. */
   readonly inspects: boolean
 }
@@ -48,7 +48,7 @@ function saySteps({ pieces, cursor, machines, members, inspects }: PagerView): s
 
 function sayShortly(
   { name, power, paused }: MachineView,
-  members: readonly PlacedMember[],
+  members: readonly RunningMember[],
 ): string {
   if (power !== 'on') return `${name} ${power}`
   if (paused) return `${name} paused`
@@ -56,7 +56,7 @@ function sayShortly(
   return view === undefined ? `${name} on` : `${name} ${view.role}`
 }
 
-function sayMachine(machine: MachineView, members: readonly PlacedMember[]): string {
+function sayMachine(machine: MachineView, members: readonly RunningMember[]): string {
   const { name, ip, power, boot, programs } = machine
   const view = members.find(({ machine: on }) => on === name)?.view
   const runs = programs.length === 0 ? 'nothing runs' : `runs ${programs.join(', ')}`

@@ -1,5 +1,5 @@
 import { type Run, runScenario } from '../../../harness/run/run.ts'
-import { walkRun } from '../../../harness/run/view/walk.ts'
+import { renderWalkthrough } from '../../../harness/run/view/walk.ts'
 import type { WalkLook } from '../../../harness/run/view/walk-style.ts'
 import { storyAfter } from '../../../harness/scenario/lessons.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
@@ -25,7 +25,7 @@ export function walkOn(begun: BegunWalk, terminal: Terminal): ExitCode {
   const run = begun.saved ?? runScenario(scenario, { seed, bugs })
   const next = nextCommands(run, terminal.name)
   terminal.out(
-    `${walkRun(run, { ...look, next })
+    `${renderWalkthrough(run, { ...look, next })
       .slice(told)
       .join('\n')}\n`,
   )
@@ -41,7 +41,7 @@ export function walkOn(begun: BegunWalk, terminal: Terminal): ExitCode {
 export function nextCommands(run: Run, program: string): readonly string[] {
   const next = storyAfter(run.scenario.name)
   const isCommand = run.command.startsWith('etcdsim run ') && run.bugs.length === 0
-  const film = isCommand ? [run.command.replace('run', 'play')] : []
-  const commands = [next === undefined ? run.command : `etcdsim walk ${next}`, ...film]
+  const playback = isCommand ? [run.command.replace('run', 'play')] : []
+  const commands = [next === undefined ? run.command : `etcdsim walk ${next}`, ...playback]
   return commands.map((command) => commandHere(command, program))
 }

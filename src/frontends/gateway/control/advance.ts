@@ -7,7 +7,7 @@ import { readFields } from './body.ts'
 
 const EXAMPLE = '{"ms": 1000}'
 /** As long as a scenario can be. */
-const LONGEST_MS = days(36_500) / 1000
+const MAX_MS = days(36_500) / 1000
 
 /** How far time is to go on; the start of the span is the moment when it begins. */
 export type AdvanceOrder =
@@ -29,13 +29,13 @@ export function readAdvance(body: string): AdvanceOrder {
     })
   }
   if (until !== undefined) return readUntil(String(until))
-  if (typeof span === 'number' && span >= 0 && span <= LONGEST_MS) {
+  if (typeof span === 'number' && span >= 0 && span <= MAX_MS) {
     return { kind: 'by', us: Math.round(ms(span)) }
   }
   return throwIssue({
     code: 'CONTROL_BAD_SPAN',
     message: `${JSON.stringify(span).slice(0, 60)} is no number of milliseconds to go on.`,
-    hint: `Write a number from 0 to ${LONGEST_MS}, a hundred years, such as '${EXAMPLE}'.`,
+    hint: `Write a number from 0 to ${MAX_MS}, a hundred years, such as '${EXAMPLE}'.`,
   })
 }
 
@@ -66,7 +66,7 @@ export function targetOf(order: AdvanceOrder, run: Simulation): SimTime {
 }
 
 /** How long other callers wait at most while a long time passes, more or less. */
-const LONGEST_STRETCH_MS = 50
+const MAX_STRETCH_MS = 50
 
 /**
  * Lets a long time pass in stretches, so that others are answered in between.
@@ -88,8 +88,8 @@ export async function passInStretches(
     now = Math.min(target, now + stretch)
     await pass(now)
     const took = performance.now() - begun
-    if (took < LONGEST_STRETCH_MS / 2) stretch *= 2
-    else if (took > LONGEST_STRETCH_MS) stretch = Math.max(1, Math.floor(stretch / 2))
+    if (took < MAX_STRETCH_MS / 2) stretch *= 2
+    else if (took > MAX_STRETCH_MS) stretch = Math.max(1, Math.floor(stretch / 2))
     // A face that never waits for anything real would keep everybody else out.
     await new Promise((resolve) => setImmediate(resolve))
   } while (now < target)

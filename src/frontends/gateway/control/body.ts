@@ -2,11 +2,11 @@ import type { IncomingMessage } from 'node:http'
 import { throwIssue } from '../../../base/errors.ts'
 
 /** The largest body that is read, in bytes. */
-export const MOST_BODY = 1_048_576
+export const MAX_BODY = 1_048_576
 
 /** Whether a request says itself that its body is too large. */
 export function isTooLarge(request: IncomingMessage): boolean {
-  return Number(request.headers['content-length'] ?? 0) > MOST_BODY
+  return Number(request.headers['content-length'] ?? 0) > MAX_BODY
 }
 
 /**
@@ -20,7 +20,7 @@ export async function readBody(request: IncomingMessage): Promise<string | undef
   // The stream must not be destroyed early, or its connection could not carry the answer.
   for await (const chunk of request.iterator({ destroyOnReturn: false })) {
     size += chunk.length
-    if (size > MOST_BODY) {
+    if (size > MAX_BODY) {
       // What is left is read and dropped, within the time that a request may take.
       request.resume()
       return undefined

@@ -6,7 +6,7 @@ import {
   type ServerResponse,
 } from 'node:http'
 import type { Issue } from '../../../base/errors.ts'
-import { isTooLarge, MOST_BODY, readBody } from './body.ts'
+import { isTooLarge, MAX_BODY, readBody } from './body.ts'
 import { type Answer, answerOfThrown, refusal, send } from './response.ts'
 
 /** A request that may be answered. */
@@ -117,7 +117,7 @@ function tooLarge(): Answer {
   const issue: Issue = {
     severity: 'error',
     code: 'CONTROL_BODY_TOO_LARGE',
-    message: `The body has more than ${MOST_BODY / 1_048_576} MiB.`,
+    message: `The body has more than ${MAX_BODY / 1_048_576} MiB.`,
     hint: 'Send fewer steps at once.',
   }
   return refusal(413, [issue])

@@ -20,7 +20,7 @@ export function viewState(run: Simulation, { pace, taken }: Outside): object {
     time,
     date,
     events: run.events,
-    lastSeq: run.chronicle.length,
+    lastSeq: run.trace.length,
     fingerprint: run.fingerprint,
     machines,
     members,

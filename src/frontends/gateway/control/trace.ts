@@ -3,7 +3,7 @@ import { throwIssue } from '../../../base/errors.ts'
 import type { Simulation } from '../../../harness/run/simulation.ts'
 import { eventKindsOf } from '../../../world/trace/event-schema.ts'
 import { formatEvent } from '../../../world/trace/ndjson.ts'
-import type { ChronicleView } from '../../../world/trace/trace-store.ts'
+import type { Trace } from '../../../world/trace/trace-store.ts'
 
 /** Which events are told. */
 export interface TraceQuery {
@@ -61,17 +61,17 @@ export async function* tellTrace(
   { from, kinds, follow }: TraceQuery,
 ): AsyncGenerator<string> {
   const run = current()
-  const { chronicle } = run
-  const last = follow ? Number.POSITIVE_INFINITY : chronicle.length
+  const { trace } = run
+  const last = follow ? Number.POSITIVE_INFINITY : trace.length
   let next = from
   while (next <= last) {
-    const to = Math.min(last, chronicle.length, next + BLOCK - 1)
+    const to = Math.min(last, trace.length, next + BLOCK - 1)
     if (next <= to) {
-      const kept = Math.max(next, chronicle.first)
+      const kept = Math.max(next, trace.first)
       const block =
         kept > next
           ? `${JSON.stringify({ kind: 'dropped', from: next, to: kept - 1 })}\n`
-          : linesOf(chronicle, { from: next, to }, kinds)
+          : linesOf(trace, { from: next, to }, kinds)
       next = kept > next ? kept : to + 1
       if (block !== '') yield block
     } else if (current() !== run) {
@@ -84,13 +84,13 @@ export async function* tellTrace(
 }
 
 function linesOf(
-  chronicle: ChronicleView,
+  trace: Trace,
   { from, to }: { readonly from: number; readonly to: number },
   kinds: ReadonlySet<string> | undefined,
 ): string {
   let lines = ''
   for (let seq = from; seq <= to; seq += 1) {
-    const recorded = chronicle.at(seq)
+    const recorded = trace.at(seq)
     if (recorded === undefined || kinds?.has(recorded.event.kind) === false) continue
     lines += `${formatEvent(recorded)}\n`
   }

@@ -11,7 +11,7 @@ import { framed, headerText, Unframer } from './framing.ts'
 import { answerHealth, type HealthMethod, healthMethod, unreadable } from './health.ts'
 
 /** A client that reads so slowly that this much waits is cut off: a stream may have no end. */
-const MOST_WAITING_BYTES = 64 * 1024 * 1024
+const MAX_WAITING_BYTES = 64 * 1024 * 1024
 const GRPC_TYPE = /^application\/grpc(?:$|[+;])/
 
 /** Node knows it, its types do not. */
@@ -210,7 +210,7 @@ class Call {
     }
     this.open()
     stream.write(framed(message))
-    if (stream.writableLength > MOST_WAITING_BYTES) stream.close(constants.NGHTTP2_CANCEL)
+    if (stream.writableLength > MAX_WAITING_BYTES) stream.close(constants.NGHTTP2_CANCEL)
   }
 
   /** Answers the head, unless that has happened. */

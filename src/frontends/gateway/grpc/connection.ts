@@ -6,7 +6,7 @@ const PREFACE_BYTES = 24
 const FRAME_HEAD_BYTES = 9
 const FRAME = { data: 0, headers: 1, goAway: 7 } as const
 /** Nobody was allowed to send longer ones: what says that it is longer is no frame. */
-const MOST_FRAME_BYTES = 16_384
+const MAX_FRAME_BYTES = 16_384
 
 /**
  * `:authority` as Go's clients write it, Huffman-coded: a literal, its length, and then "http://" in 41 bits. With two
@@ -110,7 +110,7 @@ export class GrpcConnection extends Duplex {
       const length = bytes.readUIntBE(end, 3)
       const next = end + FRAME_HEAD_BYTES + length
       const isRequest = bytes[end + 3] === FRAME.headers && bytes.length >= next
-      if (isRequest || length > MOST_FRAME_BYTES) {
+      if (isRequest || length > MAX_FRAME_BYTES) {
         if (isRequest) mend(bytes.subarray(end, next))
         this.start = undefined
         return this.push(bytes)

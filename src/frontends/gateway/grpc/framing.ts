@@ -2,7 +2,7 @@
 const HEAD_BYTES = 5
 
 /** The longest request that a server reads. Source: etcd v3.4.23, etcdserver/api/v3rpc/grpc.go, Server. */
-const MOST_REQUEST_BYTES = 2_097_152
+const MAX_REQUEST_BYTES = 2_097_152
 
 /** What was found in the bytes of a call. */
 export type Found =
@@ -37,8 +37,8 @@ export class Unframer {
     if (this.size < HEAD_BYTES) return { kind: 'nothing' }
     const head = this.joined(HEAD_BYTES)
     const length = head.readUInt32BE(1)
-    if (length > MOST_REQUEST_BYTES) {
-      const text = `grpc: received message larger than max (${length} vs. ${MOST_REQUEST_BYTES})`
+    if (length > MAX_REQUEST_BYTES) {
+      const text = `grpc: received message larger than max (${length} vs. ${MAX_REQUEST_BYTES})`
       return { kind: 'refused', code: 8, text }
     }
     const end = HEAD_BYTES + length

@@ -4,7 +4,7 @@ import { constants, type ServerHttp2Session } from 'node:http2'
 const LEAST_MS = 5000
 /** The same while no call is under way. Source: grpc-go v1.33.3, internal/transport/http2_server.go, defaultPingTimeout. */
 const LEAST_IDLE_MS = 7_200_000
-const MOST_STRIKES = 2
+const MAX_STRIKES = 2
 
 /**
  * Ends a connection whose client asks too often whether the server is there. What the server says in between lets the
@@ -30,7 +30,7 @@ export function limitPings(session: ServerHttp2Session, answers: () => number): 
       heardOf = answers()
       strikes = 0
     } else if (isSoon) strikes += 1
-    if (strikes <= MOST_STRIKES || session.destroyed) return
+    if (strikes <= MAX_STRIKES || session.destroyed) return
     session.goaway(constants.NGHTTP2_ENHANCE_YOUR_CALM, 0, Buffer.from('too_many_pings'))
   })
 }

@@ -37,7 +37,7 @@ interface MessageContext {
 const CODES = { ok: 0, deadlineExceeded: 4, internal: 13, unavailable: 14 } as const
 
 /** The longest time that a timer of Node can wait, in milliseconds: what is later never comes. */
-const LONGEST_TIMER_MS = 2 ** 31 - 1
+const MAX_TIMER_MS = 2 ** 31 - 1
 
 /**
  * One call as grpc-js drives it: its messages are binary here and lines of JSON in the simulation.
@@ -175,7 +175,7 @@ export class GrpcCall {
   /** Undefined when there is no deadline. */
   private leftMs(): number | undefined {
     const left = this.deadlineMs - Math.floor(this.connection.life.wallClock() / 1000)
-    return left <= LONGEST_TIMER_MS ? Math.max(0, left) : undefined
+    return left <= MAX_TIMER_MS ? Math.max(0, left) : undefined
   }
 
   private limit(): void {

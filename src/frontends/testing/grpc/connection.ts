@@ -163,10 +163,10 @@ export class Connection {
     this.life.wake(ms(everyMs), () => {
       this.isKept = false
       if (this.calls.size === 0) return
-      const patienceMs = this.options['grpc.keepalive_timeout_ms'] ?? KEEPALIVE_TIMEOUT_MS
+      const timeoutMs = this.options['grpc.keepalive_timeout_ms'] ?? KEEPALIVE_TIMEOUT_MS
       this.isKept = true
       for (const call of this.calls) call.ping()
-      this.probe(ms(patienceMs), (failure) => {
+      this.probe(ms(timeoutMs), (failure) => {
         this.isKept = false
         if (failure === undefined) this.keepAlive()
         else this.dropAll()
@@ -180,10 +180,10 @@ export class Connection {
   }
 
   /** Stands for what HTTP/2 asks by frames of its own. */
-  private probe(patienceUs: number, tell: (failure?: WebFailure) => void): void {
+  private probe(timeoutUs: number, tell: (failure?: WebFailure) => void): void {
     const url = new URL(`http://${this.host}/version`)
-    const connectUs = Math.min(patienceUs, SOCKET_LIMITS.connectUs)
-    const limits = { connectUs, silenceUs: patienceUs }
+    const connectUs = Math.min(timeoutUs, SOCKET_LIMITS.connectUs)
+    const limits = { connectUs, silenceUs: timeoutUs }
     const headers = [['Host', this.host]] as const
     const request = { method: 'GET', url, headers, body: Buffer.alloc(0), ...limits }
     this.life.send(request, {

@@ -1,16 +1,16 @@
-import type { Breach } from '../../../analysis/render/playback/violations.ts'
+import type { PlaybackViolation } from '../../../analysis/render/playback/violations.ts'
 import { saveRun, seek } from '../player.ts'
-import { breaches, film, positionOf, reel, sayTime } from '../state.ts'
+import { violations, playback, positionOf, reel, sayTime } from '../state.ts'
 
 /** What must always be true, and how it came to it when it was not. */
 export function Checks() {
   const { checks, fingerprint, seed } = reel.value
-  const broken = breaches.value
+  const broken = violations.value
   const last = broken.at(-1)
   const held = checks.filter(({ name }) => !broken.some(({ rule }) => rule === name))
   return (
     <>
-      {last !== undefined && <Broken key={last.rule} breach={last} />}
+      {last !== undefined && <Broken key={last.rule} violation={last} />}
       {broken.length > 1 && <h3>Broken before</h3>}
       {broken.slice(0, -1).map(({ rule, seq, short }) => (
         <p key={rule}>
@@ -38,10 +38,10 @@ export function Checks() {
   )
 }
 
-const pictureOf = (seq: number): number => positionOf(film.value.pictures, seq)
+const pictureOf = (seq: number): number => positionOf(playback.value.pictures, seq)
 
-function Broken({ breach }: { breach: Breach }) {
-  const { rule, claim, causes, seq } = breach
+function Broken({ violation }: { violation: PlaybackViolation }) {
+  const { rule, claim, causes, seq } = violation
   const words = rule.replaceAll('-', ' ')
   return (
     <section>

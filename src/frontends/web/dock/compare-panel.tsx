@@ -5,7 +5,7 @@ import type { Actor } from '../../../analysis/render/playback/scene.ts'
 import type { Difference } from '../difference.ts'
 import type { Reel } from '../play.ts'
 import { firstDifference, seek } from '../player.ts'
-import { ask, film, original, picture, positionOf, reel, sayTime } from '../state.ts'
+import { ask, playback, original, picture, positionOf, reel, sayTime } from '../state.ts'
 
 /** The same moment with and without what was broken. */
 export function Compare() {
@@ -13,7 +13,7 @@ export function Compare() {
   if (other === null) return <p class="quiet">The story is being played …</p>
   const { t, actors } = picture.value
   const then = pictureAt(other, t)
-  const { pictures } = film.value
+  const { pictures } = playback.value
   const changedAt = ask.value.faults[0]?.at ?? 0
   // Of several pictures of one instant the last one counts: the story may tell them apart in another way.
   const first = pictures.findIndex(
@@ -83,7 +83,7 @@ function First() {
           type="button"
           class="link"
           data-event={seq}
-          onClick={() => seek(positionOf(film.value.pictures, seq))}
+          onClick={() => seek(positionOf(playback.value.pictures, seq))}
         >
           The runs part at event {seq}.
         </button>
@@ -98,7 +98,7 @@ function First() {
   )
 }
 
-const pictureAt = ({ film: { pictures } }: Reel, t: number): Picture | undefined =>
+const pictureAt = ({ playback: { pictures } }: Reel, t: number): Picture | undefined =>
   pictures.findLast((one) => one.t <= t)
 
 const isAlike = (one: Picture, other: Picture | undefined): boolean =>

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import { breaches, film, isDockOpen, original, reel, type Tab, tab } from '../state.ts'
+import { violations, playback, isDockOpen, original, reel, type Tab, tab } from '../state.ts'
 import { Checks } from './checks-panel.tsx'
 import { Compare } from './compare-panel.tsx'
 import { Config } from './config-panel.tsx'
@@ -27,7 +27,7 @@ const PANELS: Readonly<Record<Tab, Panel>> = {
 function hasList(): boolean {
   return (
     reel.value.service !== null &&
-    film.value.pictures.some(({ list }) => Object.keys(list).length > 0)
+    playback.value.pictures.some(({ list }) => Object.keys(list).length > 0)
   )
 }
 
@@ -71,7 +71,7 @@ export function Dock() {
               onClick={() => (tab.value = one)}
             >
               {PANELS[one].name}
-              {one === 'checks' && breaches.value.length > 0 && <b>{breaches.value.length}</b>}
+              {one === 'checks' && violations.value.length > 0 && <b>{violations.value.length}</b>}
             </button>
           ))}
         </div>

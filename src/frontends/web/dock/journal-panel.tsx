@@ -5,7 +5,7 @@ import { seeAs, seek } from '../player.ts'
 import {
   chosen,
   cursor,
-  film,
+  playback,
   focus,
   picture,
   pointed,
@@ -70,7 +70,7 @@ function Lines({ lines, now, label, press }: LinesProps) {
 
 /** What `journalctl -u etcd` shows on the machine that the picture is about. */
 export function Journal() {
-  const { pictures, journal, unit } = film.value
+  const { pictures, journal, unit } = playback.value
   const { seq } = picture.value
   const name = focus.value
   const own = journal.filter(({ machine }) => machine === name)
@@ -108,7 +108,7 @@ export function Journal() {
 
 /** Who said what to whom. */
 export function Messages() {
-  const { pictures } = film.value
+  const { pictures } = playback.value
   const lines = pictures.flatMap(({ talk, t, seq }, at) => {
     if (talk === null || talk.seq === pictures[at - 1]?.talk?.seq) return []
     const { from, to, label, isLost } = talk

@@ -40,7 +40,7 @@ export function foundTrue(claim: HistoryClaim, view: RunView): string {
 }
 
 /** Times that are listed at most. */
-const MOST_TIMES = 5
+const MAX_TIMES = 5
 
 function foundExit({ program, on }: Of<'exit'>, view: RunView): string {
   const times = new Map<string, number[]>()
@@ -57,8 +57,8 @@ function foundExit({ program, on }: Of<'exit'>, view: RunView): string {
 }
 
 function listTimes(times: readonly number[]): string {
-  const shown = times.slice(0, MOST_TIMES).map(sayTime)
-  const last = times.length > MOST_TIMES ? `${times.length - MOST_TIMES} more times` : shown.pop()
+  const shown = times.slice(0, MAX_TIMES).map(sayTime)
+  const last = times.length > MAX_TIMES ? `${times.length - MAX_TIMES} more times` : shown.pop()
   return shown.length === 0 ? `${last}` : `${shown.join(', ')} and ${last}`
 }
 
@@ -96,7 +96,7 @@ function foundResponse(id: string, view: RunView): string {
 }
 
 /** Characters of a body that are shown. */
-const MOST_BODY = 42
+const MAX_BODY = 42
 
 function sayOutcome({ t, event }: Recorded, asked: Recorded | undefined): string {
   const at = sayTime(t)
@@ -117,7 +117,7 @@ function sayOutcome({ t, event }: Recorded, asked: Recorded | undefined): string
 function sayText(text: string): string {
   const line = text.replace(/\s+/g, ' ').trim()
   if (line === '') return ''
-  return `: ${line.length > MOST_BODY ? `${line.slice(0, MOST_BODY)}...` : line}`
+  return `: ${line.length > MAX_BODY ? `${line.slice(0, MAX_BODY)}...` : line}`
 }
 
 /** What a client waits that is told nothing else; see `client/v2-requests.ts`. */

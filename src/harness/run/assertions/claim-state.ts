@@ -1,5 +1,5 @@
 import type { MemberRole, MemberView } from '../../../sim/host/member-view.ts'
-import { leadingMachine, type PlacedMember } from '../../../world/runtime/view.ts'
+import { leadingMachine, type RunningMember } from '../../../world/runtime/view.ts'
 import type { Claim } from '../../scenario/scenario.ts'
 import type { RunView } from '../run-view.ts'
 import { foundDeaths } from './actual.ts'
@@ -74,7 +74,7 @@ function foundState(claim: StateClaim, view: RunView, since: string | undefined)
 
 const leaderOf = (view: RunView): string | null => leadingMachine(view.members())
 
-const isLeader = (member: PlacedMember): boolean => member.view.role === 'leader'
+const isLeader = (member: RunningMember): boolean => member.view.role === 'leader'
 
 const leadersOf = (view: RunView): readonly string[] =>
   view

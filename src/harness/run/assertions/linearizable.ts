@@ -1,9 +1,9 @@
 import {
-  checkLinearizability,
-  type Linearizability,
+  checkV2Linearizability,
+  type LinearizabilityResult,
 } from '../../../analysis/linearizability/v2-checker.ts'
 import { clientHistory } from '../../../analysis/linearizability/v2-history.ts'
-import { checkKeysLinearizability } from '../../../analysis/linearizability/v3-checker.ts'
+import { checkV3Linearizability } from '../../../analysis/linearizability/v3-checker.ts'
 import type { RunView } from '../run-view.ts'
 
 /** What a history of clients is read from. */
@@ -19,16 +19,16 @@ const KINDS: ReadonlySet<string> = new Set([
 const CALLS: ReadonlySet<string> = new Set(['http.requested', 'http.responded'])
 
 /** Whether all answers that clients had so far could come from one key space, or one for each version. */
-export function answersOf(view: RunView): Linearizability {
-  const found = checkLinearizability(clientHistory(view.happened(KINDS)))
+export function answersOf(view: RunView): LinearizabilityResult {
+  const found = checkV2Linearizability(clientHistory(view.happened(KINDS)))
   if (found.kind !== 'linearizable') return found
-  const other = checkKeysLinearizability(view.happened(CALLS), { members: view.members() })
+  const other = checkV3Linearizability(view.happened(CALLS), { members: view.members() })
   if (other.kind !== 'linearizable') return other
   return { ...found, operations: found.operations + other.operations }
 }
 
 /** The same in a few words. */
-export function sayAnswers(found: Linearizability): string {
+export function sayAnswers(found: LinearizabilityResult): string {
   switch (found.kind) {
     case 'linearizable':
       return `one key space could have given all ${found.operations} answers`

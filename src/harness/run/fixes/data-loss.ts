@@ -1,6 +1,6 @@
 import { createFactsBuilder } from '../../../analysis/diagnosis/facts/builder.ts'
 import { observe } from '../../../analysis/diagnosis/facts/collect.ts'
-import type { PlacedMember } from '../../../world/runtime/view.ts'
+import type { RunningMember } from '../../../world/runtime/view.ts'
 import type { Simulation } from '../simulation.ts'
 
 /** What tells of writes that clients were told of. */
@@ -15,7 +15,7 @@ function writtenIn(simulation: Simulation): readonly string[] {
   return [...builder.written.keys()]
 }
 
-function isHeldBy({ view }: PlacedMember, key: string): boolean {
+function isHeldBy({ view }: RunningMember, key: string): boolean {
   const path = key.slice('v2 '.length)
   if (key.startsWith('v2')) return view.valueOf(path) !== undefined
   // Keys of version 3 need no slash in front, and are noted with one.

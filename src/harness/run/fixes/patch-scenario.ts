@@ -6,7 +6,7 @@ import {
 } from '../../../analysis/diagnosis/fixes/fix.ts'
 import { ms, seconds } from '../../../base/time.ts'
 import { mendedDocument } from '../../../machine/lint/autofix.ts'
-import type { Intervention } from '../../../world/runtime/action.ts'
+import type { Action } from '../../../world/runtime/action.ts'
 import { serviceOf, tokenPlaceOf } from '../../../world/runtime/discovery-storage.ts'
 import { resolveDiscovery } from '../../scenario/resolve/discovery.ts'
 import type { Scenario } from '../../scenario/scenario.ts'
@@ -28,11 +28,11 @@ export function changed(scenario: Scenario, change: Change): Scenario {
       return { ...scenario, discovery: resolveDiscovery({ edition, problems: [] }, shape).service }
     }
     case 'flags': {
-      const isMeant = (at: number): boolean => at >= change.from - ms(100)
+      const violationExpected = (at: number): boolean => at >= change.from - ms(100)
       const steps = scenario.steps.map((step) => ({
         ...step,
         does: step.does.map((does) =>
-          does.kind === 'start' && does.machine === change.machine && isMeant(step.at)
+          does.kind === 'start' && does.machine === change.machine && violationExpected(step.at)
             ? withFlags(does, change.flags)
             : does,
         ),
@@ -58,8 +58,8 @@ export function changed(scenario: Scenario, change: Change): Scenario {
     case 'user-data': {
       const machines = scenario.machines.map((machine) => {
         const { userData, name } = machine
-        const isMeant = change.machine === '*' || change.machine === name
-        if (!isMeant || userData === null) return machine
+        const violationExpected = change.machine === '*' || change.machine === name
+        if (!violationExpected || userData === null) return machine
         return { ...machine, userData: replaceIndented(userData, change) }
       })
       return withToken({ ...scenario, machines }, change.put)
@@ -114,7 +114,7 @@ export function rebuilding(before: Scenario, after: Scenario): readonly FixStep[
 }
 
 /** What `/new` does at the service. */
-function makingToken({ discovery }: Scenario, token: string): Intervention {
+function makingToken({ discovery }: Scenario, token: string): Action {
   const { port, directory } = tokenPlaceOf(serviceOf(discovery))
   const size = discovery?.size
   const key = size === undefined ? token : `${token}/_config/size`

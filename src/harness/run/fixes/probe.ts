@@ -1,6 +1,6 @@
 import { seconds } from '../../../base/time.ts'
 import { putRequest } from '../../../etcd/client/v2-requests.ts'
-import type { Intervention } from '../../../world/runtime/action.ts'
+import type { Action } from '../../../world/runtime/action.ts'
 import type { Simulation } from '../simulation.ts'
 
 /** A question that is asked until it is answered as a healthy cluster would. */
@@ -19,17 +19,17 @@ interface Answer {
 /** What the clients of a run were answered since it was forked. */
 export class Answers {
   private readonly byId = new Map<string, Answer>()
-  private readonly chronicle: Simulation['chronicle']
+  private readonly trace: Simulation['trace']
   private next: number
 
-  constructor({ chronicle }: Simulation) {
-    this.chronicle = chronicle
-    this.next = chronicle.length + 1
+  constructor({ trace }: Simulation) {
+    this.trace = trace
+    this.next = trace.length + 1
   }
 
   /** The last answer to requests of this name; undefined while there is none. */
   to(id: string): Answer | undefined {
-    for (const { event } of this.chronicle.from(this.next)) {
+    for (const { event } of this.trace.from(this.next)) {
       if (event.kind === 'client.responded') this.byId.set(event.id, event)
       if (event.kind === 'etcdctl.exited') {
         // Who is on the list already needs no second place.
@@ -37,7 +37,7 @@ export class Answers {
         this.byId.set(event.id, { status: isDone ? 200 : 500, body: event.output })
       }
     }
-    this.next = this.chronicle.length + 1
+    this.next = this.trace.length + 1
     return this.byId.get(id)
   }
 }
@@ -76,19 +76,19 @@ export const added = (machine: string): Probe => ({
   succeeds: (_, answers) => answers.to(`cure:add-${machine}`)?.status === 200,
 })
 
-type Asking = Extract<Intervention, { readonly kind: 'request' | 'member' | 'etcdctl' }>
+type Asking = Extract<Action, { readonly kind: 'request' | 'member' | 'etcdctl' }>
 
-const ASKING: ReadonlySet<Intervention['kind']> = new Set(['request', 'member', 'etcdctl'])
+const ASKING: ReadonlySet<Action['kind']> = new Set(['request', 'member', 'etcdctl'])
 
 /** The very request that was refused, once more. @param before How the refusal began; null when there was no answer. */
 export function askAgain(
-  { scenario, interventions }: Simulation,
+  { scenario, actions }: Simulation,
   id: string,
   before: string | null,
 ): Probe {
   const step = [
     ...scenario.steps.flatMap(({ does }) => does),
-    ...interventions.map((one) => one.does),
+    ...actions.map((one) => one.does),
   ].find((does): does is Asking => ASKING.has(does.kind) && 'id' in does && does.id === id)
   return {
     what: `"${id}" is refused as before`,

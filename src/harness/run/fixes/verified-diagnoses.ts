@@ -16,7 +16,7 @@ import type { Simulation } from '../simulation.ts'
 import { formatVerification, type Verification, verifyFixes } from './verify.ts'
 
 /** A diagnosis, and what came of trying its cure. */
-export interface Trouble extends Diagnosis {
+export interface VerifiedDiagnosis extends Diagnosis {
   /** In a few words: "tried: writes work again after 5.0 s"; null when it was not tried. */
   readonly tried: string | null
 }
@@ -32,9 +32,9 @@ const SETTLING_US = seconds(6)
  * The earliest cause that can be mended is mended first, and what is left is explained again: what went away with
  * a cause had followed from it, what stays is another trouble.
  */
-export function verifiedDiagnoses(simulation: Simulation): readonly Trouble[] {
+export function verifiedDiagnoses(simulation: Simulation): readonly VerifiedDiagnosis[] {
   const episodes = findIncidents(
-    [...simulation.chronicle.unrepeated()],
+    [...simulation.trace.unrepeated()],
     createDiagnosisContext(simulation),
   )
   const isOver = ({ until }: { readonly until: number | null }): boolean => until !== null
@@ -48,8 +48,8 @@ export function verifiedDiagnoses(simulation: Simulation): readonly Trouble[] {
   ]
 }
 
-function fixInTurn(simulation: Simulation, unresolved: readonly Explained[]): readonly Trouble[] {
-  const diagnoses: Trouble[] = []
+function fixInTurn(simulation: Simulation, unresolved: readonly Explained[]): readonly VerifiedDiagnosis[] {
+  const diagnoses: VerifiedDiagnosis[] = []
   let current = simulation
   let causes = unresolved
   for (let round = 0; round < MAX_FIXES && causes.length > 0; round += 1) {
@@ -132,14 +132,14 @@ function orAlternative(simulation: Simulation, tried: VerifiedCause): VerifiedCa
 }
 
 function explainNow(simulation: Simulation): readonly Explained[] {
-  const events = [...simulation.chronicle.unrepeated()]
+  const events = [...simulation.trace.unrepeated()]
   const context = createDiagnosisContext(simulation)
   const builder = createFactsBuilder(context.edition)
   for (const event of events) observe(builder, event)
   return explain(toRunFacts(builder, context, events))
 }
 
-function toVerifiedDiagnosis({ cause, follows }: Explained, verification: Verification): Trouble {
+function toVerifiedDiagnosis({ cause, follows }: Explained, verification: Verification): VerifiedDiagnosis {
   const reported = toDiagnosis({ cause, follows, until: null })
   return {
     ...reported,

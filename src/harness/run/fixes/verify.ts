@@ -6,7 +6,7 @@ import type { Symptom } from '../../../analysis/diagnosis/symptom.ts'
 import { formatTime } from '../../../analysis/diagnosis/text.ts'
 import { type Micros, ms, type SimTime, seconds } from '../../../base/time.ts'
 import { classifyUserData } from '../../../machine/cloudinit/user-data.ts'
-import type { Intervention } from '../../../world/runtime/action.ts'
+import type { Action } from '../../../world/runtime/action.ts'
 import { Simulation } from '../simulation.ts'
 import { lostKey } from './data-loss.ts'
 import { withOptions } from './options.ts'
@@ -145,7 +145,7 @@ function verifyOnFork(
  * A start with other settings; where coreos-cloudinit starts etcd, the settings go into the user-data and the
  * machine boots again: beside an etcd by hand its unit would start another one.
  */
-function byUnit({ scenario }: Simulation, does: Intervention): Intervention {
+function byUnit({ scenario }: Simulation, does: Action): Action {
   if (does.kind !== 'start') return does
   const { machine, args } = does
   const { userData = null } = scenario.machines.find(({ name }) => name === machine) ?? {}

@@ -17,7 +17,7 @@ export function exportRun(
   { from = 0, to = Infinity }: MermaidWindow = {},
 ): Iterable<string> {
   const events: Recorded[] = []
-  for (const recorded of run.chronicle) {
+  for (const recorded of run.trace) {
     if (recorded.t >= from && recorded.t <= to) events.push(recorded)
   }
   switch (format) {

@@ -1,4 +1,4 @@
-import { type Film, filmOf } from '../../../analysis/render/playback/playback.ts'
+import { type Playback, playbackOf } from '../../../analysis/render/playback/playback.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { Simulation } from '../simulation.ts'
 
@@ -13,11 +13,11 @@ export interface Changes {
 }
 
 /** The film of a run so far. */
-export function filmRun(simulation: Simulation, changes: Changes): Film {
-  const { scenario, chronicle } = simulation
+export function playbackRun(simulation: Simulation, changes: Changes): Playback {
+  const { scenario, trace } = simulation
   const { changedAt, pauses, answers } = changes
-  return filmOf({
-    events: chronicle.unrepeated(),
+  return playbackOf({
+    events: trace.unrepeated(),
     cast: scenario.machines.map(({ name, privateIpv4, publicIpv4 }) => ({
       name,
       ip: privateIpv4 ?? publicIpv4 ?? '',

@@ -28,7 +28,7 @@ interface RowsWanted {
  */
 export function lastRows(
   run: Simulation,
-  { count, width, upTo = run.chronicle.length }: RowsWanted,
+  { count, width, upTo = run.trace.length }: RowsWanted,
 ): readonly string[] {
   for (let looked = LOOKED_AT; ; looked *= 4) {
     const { names, body } = piecesOf(run, lastEvents(run, upTo, looked), width)
@@ -63,14 +63,14 @@ function piecesOf(run: Simulation, events: readonly Recorded[], width: number): 
   })
 }
 
-function lastEvents({ chronicle }: Simulation, upTo: number, count: number): readonly Recorded[] {
-  const from = Math.max(chronicle.first, upTo - count)
+function lastEvents({ trace }: Simulation, upTo: number, count: number): readonly Recorded[] {
+  const from = Math.max(trace.first, upTo - count)
   const before =
-    chronicle.first > 1
+    trace.first > 1
       ? []
-      : [...chronicle.of(STANDING)].filter(({ seq, event }) => seq < from && !isClient(event))
+      : [...trace.of(STANDING)].filter(({ seq, event }) => seq < from && !isClient(event))
   const last: Recorded[] = []
-  for (const recorded of chronicle.from(from)) {
+  for (const recorded of trace.from(from)) {
     if (recorded.seq > upTo) break
     last.push(recorded)
   }

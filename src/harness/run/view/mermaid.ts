@@ -1,4 +1,4 @@
-import { renderMermaid, withLosses } from '../../../analysis/render/mermaid.ts'
+import { formatMermaid, withLosses } from '../../../analysis/render/mermaid.ts'
 import { walkRows } from '../../../analysis/render/walk/rows.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { addressOf } from '../../../world/runtime/config.ts'
@@ -24,16 +24,16 @@ export interface MermaidWindow {
  * const diagram = mermaidOf(run, { to: seconds(5) }).join('\n')
  * ```
  */
-export function mermaidOf(run: Run, { from = 0, to = Infinity }: MermaidWindow): readonly string[] {
-  const { scenario, chronicle, story, violations, end } = run
+export function renderMermaid(run: Run, { from = 0, to = Infinity }: MermaidWindow): readonly string[] {
+  const { scenario, trace, story, violations, end } = run
   const events: Recorded[] = []
-  for (const recorded of chronicle)
+  for (const recorded of trace)
     if (recorded.t >= from && recorded.t <= to) events.push(recorded)
   const shown = new Set(events.map(({ seq }) => seq))
   // Null only where the chronicle has refused to be read.
   const steps = (story?.bound ?? []).filter(({ seq }) => shown.has(seq))
   const rows = withLosses(walkRows(events, steps, violations), events)
-  return renderMermaid(rows, {
+  return formatMermaid(rows, {
     hosts: [
       ...(scenario.discovery === null ? [] : [{ name: 'discovery', ip: scenario.discovery.ip }]),
       ...scenario.machines.map((machine) => ({ name: machine.name, ip: addressOf(machine) })),

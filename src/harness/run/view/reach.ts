@@ -10,7 +10,7 @@ import { ms, type SimTime, seconds } from '../../../base/time.ts'
 import type { DialOutlook } from '../../../sim/network/reachability.ts'
 import type { MachineView } from '../../../world/runtime/view.ts'
 import type { TraceEvent } from '../../../world/trace/event.ts'
-import { editionTraits } from '../../scenario/version-traits.ts'
+import { versionTraits } from '../../scenario/version-traits.ts'
 import type { Simulation } from '../simulation.ts'
 
 /** What is asked. */
@@ -20,9 +20,9 @@ export interface ReachOptions {
 }
 
 /** A person's patience with one `curl`. */
-const PATIENCE_US = seconds(3)
+const TIMEOUT_US = seconds(3)
 /** Most requests of one matrix. */
-const MOST_CELLS = 20_000
+const MAX_CELLS = 20_000
 
 /**
  * Asks every registered peer address and its client port by `curl` from every machine, now.
@@ -35,11 +35,11 @@ const MOST_CELLS = 20_000
 export function reachNow(simulation: Simulation, options: ReachOptions = {}): ReachMatrix {
   const machines = simulation.machines()
   const targets = targetsOf(simulation, options.port)
-  if (machines.length * targets.length > MOST_CELLS) {
+  if (machines.length * targets.length > MAX_CELLS) {
     throwIssue({
       code: 'REACH_TOO_MANY',
       message: `${machines.length} machines and ${targets.length} addresses make too many requests.`,
-      hint: `Look at an earlier moment, or at a scenario with at most ${MOST_CELLS} pairs.`,
+      hint: `Look at an earlier moment, or at a scenario with at most ${MAX_CELLS} pairs.`,
     })
   }
   const answers = ask(simulation, machines, targets)
@@ -55,7 +55,7 @@ const OBSTACLES: ReadonlySet<string> = new Set(['dial.blocked', 'link.dropping']
  * The first time up to now when a fault or a firewall kept one machine from another, in whole milliseconds after it;
  * undefined when none has. Machines that were off do not count.
  */
-export function firstBarred(
+export function firstBlocked(
   simulation: Simulation,
 ): { readonly at: SimTime; readonly from: string; readonly to: string } | undefined {
   for (const { t, machine, event } of simulation.happened(OBSTACLES)) {
@@ -90,10 +90,10 @@ function ask(
   for (const { name } of machines.filter(canAsk)) {
     for (const target of targets) {
       const url = `http://${target.host}:${target.port}/version`
-      fork.apply({ ...asked, id: idOf(name, target), via: name, url, timeoutUs: PATIENCE_US })
+      fork.apply({ ...asked, id: idOf(name, target), via: name, url, timeoutUs: TIMEOUT_US })
     }
   }
-  fork.runUntil(fork.now + PATIENCE_US + seconds(1))
+  fork.runUntil(fork.now + TIMEOUT_US + seconds(1))
   return answers
 }
 
@@ -135,7 +135,7 @@ function whyNot(
   target: ReachTarget,
   outcome: ReachCell['outcome'],
 ): ReachObstacle {
-  const outlook: DialOutlook = simulation.dialOutlook(from, target)
+  const outlook: DialOutlook = simulation.reachability(from, target)
   if (outlook.kind === 'refused' || outlook.kind === 'silent') return outlook.why
   if (outlook.kind === 'unknown') return 'no-such-name'
   const asked = simulation.machines().find(({ name }) => name === target.machine)
@@ -171,7 +171,7 @@ function endpointsOf(simulation: Simulation): readonly Endpoints[] {
   const servers = simulation.servers()
   const registry = simulation.registry()
   const registered = registry?.entries.map(({ name, url }) => ({ name, url }))
-  const { peerPort, clientPort } = editionTraits(simulation.scenario.edition)
+  const { peerPort, clientPort } = versionTraits(simulation.scenario.edition)
   const all = registered ?? [...servers].map(([name, { peerUrl }]) => ({ name, url: peerUrl }))
   return all.map(({ name, url }) => {
     const peer = endpointOf(url, peerPort)

@@ -25,7 +25,7 @@ export function stateOf(run: Simulation): StateView {
       name: view.name,
       role: view.role,
       isLearner: view.isLearner,
-      lineage: view.lineage,
+      clusterId: view.clusterId,
       term: view.term,
       leader: view.leader === '' ? null : run.machineOf(view.leader),
       members: view.members.map(({ name, peerUrl }) => run.machineOf(name) || peerUrl),

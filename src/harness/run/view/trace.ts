@@ -21,7 +21,7 @@ export interface TraceOptions {
  * const file = [...traceRun(run, { version: packageVersion() })].join('\n')
  * ```
  */
-export function traceRun(run: Run, options: TraceOptions): Generator<string> {
+export function serializeTrace(run: Run, options: TraceOptions): Generator<string> {
   const { scenario, seed, bugs, fingerprint, end } = run
   const header = {
     kind: 'etcdsim-trace',
@@ -34,7 +34,7 @@ export function traceRun(run: Run, options: TraceOptions): Generator<string> {
       title: scenario.title,
       source: scenario.source,
       // Blueprint and story are plain data through and through; their interfaces do not say so.
-      blueprint: compile(scenario, { seed, bugs }) as unknown as JsonValue,
+      worldConfig: compile(scenario, { seed, bugs }) as unknown as JsonValue,
       why: scenario.story.why,
       remember: scenario.story.remember,
       story: scenario.story.steps as unknown as JsonValue,
@@ -45,5 +45,5 @@ export function traceRun(run: Run, options: TraceOptions): Generator<string> {
     ...run.expectations.map(({ expectation, holds }) => ({ name: expectation.text, holds })),
   ]
   const footer = { fingerprint, verdicts, end: { kind: end.kind, at: end.at } }
-  return lines(header, run.chronicle, footer)
+  return lines(header, run.trace, footer)
 }

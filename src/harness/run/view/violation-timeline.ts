@@ -21,5 +21,5 @@ function firstBroken(
 export function howItCame(run: Run): readonly string[] {
   const isTold = run.violations.length > 0 || run.scenario.storm !== undefined
   const broken = isTold ? firstBroken(run) : undefined
-  return broken === undefined || run.chronicle.first !== 1 ? [] : sayCourse(run.chronicle, broken)
+  return broken === undefined || run.trace.first !== 1 ? [] : sayCourse(run.trace, broken)
 }

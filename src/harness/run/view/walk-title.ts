@@ -3,7 +3,7 @@ import type { Scenario } from '../../scenario/scenario.ts'
 import { DEFAULT_WIDTH, type WalkLook } from './walk-style.ts'
 
 /**
- * The lines with which `walkRun` begins, known before the run: they can be shown at once.
+ * The lines with which `renderWalkthrough` begins, known before the run: they can be shown at once.
  *
  * @param seed Seed of the run to come.
  */

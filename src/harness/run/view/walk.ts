@@ -21,13 +21,13 @@ import { DEFAULT_WIDTH, type WalkLook } from './walk-style.ts'
  * const text = walkRun(run, { width: 100, explain: true }).join('\n')
  * ```
  */
-export function walkRun(run: Run, look: WalkLook = {}): readonly string[] {
-  return renderWalk(run.chronicle, run.scenario.story, walkOptions(run, look))
+export function renderWalkthrough(run: Run, look: WalkLook = {}): readonly string[] {
+  return renderWalk(run.trace, run.scenario.story, walkOptions(run, look))
 }
 
 /** The narrated walkthrough of a run in pieces, to be shown bit by bit. */
 export function walkRunPieces(run: Run, look: WalkLook = {}): WalkPieces {
-  return walkPieces(run.chronicle, run.scenario.story, walkOptions(run, look))
+  return walkPieces(run.trace, run.scenario.story, walkOptions(run, look))
 }
 
 function walkOptions(run: Run, look: WalkLook): WalkOptions {
@@ -53,7 +53,7 @@ function walkOptions(run: Run, look: WalkLook): WalkOptions {
       registry: registryOf(run),
       fingerprint: run.fingerprint,
       failures: run.verdict.kind === 'failed' ? run.verdict.reasons : [],
-      troubles: look.explain === true ? run.tryCures() : untried(run),
+      troubles: look.explain === true ? run.verifyFixes() : untried(run),
       next: look.next ?? [run.command],
     },
   }

@@ -1,9 +1,9 @@
 import { parseDuration, parseDurationRange } from '../../../base/text/duration.ts'
 import { days, type Micros } from '../../../base/time.ts'
-import type { Edition } from '../../../base/version.ts'
+import type { EtcdVersion } from '../../../base/version.ts'
 import type {
-  DiscoveryBlueprint,
-  MachineBlueprint,
+  DiscoveryConfig,
+  MachineConfig,
   MicrosRange,
 } from '../../../world/runtime/config.ts'
 import { type Path, problem, type ScenarioIssue } from '../issues.ts'
@@ -17,9 +17,9 @@ export interface Resolving {
   readonly warnings: ScenarioIssue[]
   /** Machines that a step finds when it happens; null where none can be named so. */
   readonly roles: RoleNames | null
-  readonly edition: Edition
-  readonly machines: ReadonlyMap<string, MachineBlueprint>
-  readonly discovery: DiscoveryBlueprint | null
+  readonly edition: EtcdVersion
+  readonly machines: ReadonlyMap<string, MachineConfig>
+  readonly discovery: DiscoveryConfig | null
   /** Names of invariants, diagnoses and bugs that exist. */
   readonly known: KnownNames
   readonly placeOf: (path: Path) => Place | null

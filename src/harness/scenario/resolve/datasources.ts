@@ -5,7 +5,7 @@ import {
   PROVIDER_NAMES,
 } from '../../../machine/cloudinit/datasource.ts'
 import { METADATA_SERVICES, TAKES_URL } from '../../../machine/cloudinit/fetch-urls.ts'
-import type { DatasourceBlueprint } from '../../../world/runtime/config.ts'
+import type { DatasourceConfig } from '../../../world/runtime/config.ts'
 import { type Path, problem } from '../issues.ts'
 import type { ScenarioShape } from '../schema.ts'
 import { userDataAt } from '../user-data.ts'
@@ -20,7 +20,7 @@ export function resolveDatasources(
   into: Resolving,
   machine: Path,
   shape: MachineShape,
-): readonly DatasourceBlueprint[] {
+): readonly DatasourceConfig[] {
   const seen = new Set<string>()
   const { provider } = shape
   const hasShortForm = provider !== undefined || shape['user-data'] !== undefined
@@ -43,7 +43,7 @@ function identityOf({ provider, path }: Pick<DatasourceShape, 'provider' | 'path
   return provider === 'file' ? `file ${path ?? INSTALLED_USER_DATA}` : provider
 }
 
-function datasourceOf(into: Resolving, path: Path, shape: DatasourceShape): DatasourceBlueprint {
+function datasourceOf(into: Resolving, path: Path, shape: DatasourceShape): DatasourceConfig {
   const { provider, answers } = shape
   const metaDataAnswers = shape['meta-data-answers']
   return {

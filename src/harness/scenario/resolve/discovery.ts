@@ -1,4 +1,4 @@
-import type { DiscoveryBlueprint, DiscoveryService } from '../../../world/runtime/config.ts'
+import type { DiscoveryConfig, DiscoveryService } from '../../../world/runtime/config.ts'
 import { type Path, problem } from '../issues.ts'
 import type { ScenarioShape } from '../schema.ts'
 import { isIpv4, type Resolving } from './context.ts'
@@ -16,14 +16,14 @@ type DiscoveryShape = NonNullable<ScenarioShape['discovery']>
 export function resolveDiscovery(
   into: Reading,
   shape: ScenarioShape['discovery'],
-): { readonly service: DiscoveryBlueprint | null; readonly token: string | null } {
+): { readonly service: DiscoveryConfig | null; readonly token: string | null } {
   if (shape === undefined) return { service: null, token: null }
   const path: Path = ['discovery']
   const url = splitUrl(into, [...path, 'url'], shape)
   const ip = shape.ip ?? (isIpv4(url.host) ? url.host : DEFAULT_DISCOVERY_IP)
   if (!isIpv4(ip))
     into.problems.push(problem('SCENARIO_BAD_ADDRESS', [...path, 'ip'], { text: ip }))
-  const service: DiscoveryBlueprint = {
+  const service: DiscoveryConfig = {
     ip,
     names: [...(isIpv4(url.host) ? [] : [url.host]), ...(shape.names ?? [])],
     tokens: [url.token, ...tokensOf(into, shape)],

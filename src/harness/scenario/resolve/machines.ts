@@ -1,4 +1,4 @@
-import type { DiscoveryBlueprint, MachineBlueprint } from '../../../world/runtime/config.ts'
+import type { DiscoveryConfig, MachineConfig } from '../../../world/runtime/config.ts'
 import { machineIdOf } from '../../../world/runtime/machine-id.ts'
 import { type Path, problem } from '../issues.ts'
 import type { ScenarioShape } from '../schema.ts'
@@ -17,9 +17,9 @@ const TAKEN = new Set([
 export function resolveMachines(
   into: Resolving,
   shapes: readonly MachineShape[],
-  service: DiscoveryBlueprint | null,
-): ReadonlyMap<string, MachineBlueprint> {
-  const found = new Map<string, MachineBlueprint>()
+  service: DiscoveryConfig | null,
+): ReadonlyMap<string, MachineConfig> {
+  const found = new Map<string, MachineConfig>()
   const taken: Taken = {
     addresses: new Map(service === null ? [] : [[service.ip, 'discovery']]),
     names: new Map((service?.names ?? []).map((name) => [name, 'discovery'])),
@@ -54,7 +54,7 @@ function translatedAmong(shapes: readonly MachineShape[]): ReadonlySet<string | 
   return new Set(shared.map(([address]) => address))
 }
 
-function machineOf(into: Resolving, path: Path, shape: MachineShape): MachineBlueprint {
+function machineOf(into: Resolving, path: Path, shape: MachineShape): MachineConfig {
   const machineId = shape['machine-id'] ?? machineIdOf(shape.name)
   // Two machines may have the same one: clones of a virtual machine do.
   if (!/^[0-9a-f]{32}$/.test(machineId)) {

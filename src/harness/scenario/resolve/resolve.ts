@@ -1,13 +1,13 @@
 import type { Clause } from '../../../analysis/render/narration.ts'
 import { parseRfc3339 } from '../../../base/date.ts'
 import { formatDuration, parseDuration } from '../../../base/text/duration.ts'
-import type { Edition } from '../../../base/version.ts'
+import type { EtcdVersion } from '../../../base/version.ts'
 import { bytesFromText, textFromBytes } from '../../../sim/network/http.ts'
-import type { Intervention } from '../../../world/runtime/action.ts'
+import type { Action } from '../../../world/runtime/action.ts'
 import {
   DEFAULT_NETWORK,
-  type MachineBlueprint,
-  type NetworkBlueprint,
+  type MachineConfig,
+  type NetworkConfig,
 } from '../../../world/runtime/config.ts'
 import { type Path, problem, type ScenarioIssue } from '../issues.ts'
 import { programsOf } from '../programs.ts'
@@ -15,7 +15,7 @@ import type { Place, Scenario, ScenarioStep } from '../scenario.ts'
 import { type ClauseShape, type ScenarioShape, type StepShape, stepSchema } from '../schema.ts'
 import { firewallRuleOf } from '../steps/firewall-rule.ts'
 import { isFault } from '../steps/registry.ts'
-import { isEdition } from '../version-traits.ts'
+import { isEtcdVersion } from '../version-traits.ts'
 import { patternAt } from './assertions.ts'
 import {
   checkHost,
@@ -99,7 +99,7 @@ export function resolveScenario(
 }
 
 /** Warns of machines that nothing switches on. */
-function warnOfDark({ machines, warnings }: Resolving, does: readonly Intervention[]): void {
+function warnOfDark({ machines, warnings }: Resolving, does: readonly Action[]): void {
   const booted = new Set(
     does.flatMap((done) =>
       (done.kind === 'boot' || done.kind === 'reboot' || isFault(done)) && 'machine' in done
@@ -126,14 +126,14 @@ function nameOf(file: string): string {
 }
 
 /** What is no edition is read as the first one, so that the rest can be checked. */
-function editionOf(shape: ScenarioShape): Edition {
+function editionOf(shape: ScenarioShape): EtcdVersion {
   const text = String(shape.edition)
-  return isEdition(text) ? text : '0.4'
+  return isEtcdVersion(text) ? text : '0.4'
 }
 
 function checkHead(into: Resolving, shape: ScenarioShape): void {
   const text = String(shape.edition)
-  if (!isEdition(text)) into.problems.push(problem('SCENARIO_BAD_EDITION', ['edition'], { text }))
+  if (!isEtcdVersion(text)) into.problems.push(problem('SCENARIO_BAD_EDITION', ['edition'], { text }))
   if (shape.seed === '') into.problems.push(problem('SCENARIO_EMPTY_SEED', ['seed'], {}))
 }
 
@@ -144,7 +144,7 @@ function startOf(into: Resolving, text: string): number {
   return 0
 }
 
-function networkOf(into: Resolving, shape: ScenarioShape['network']): NetworkBlueprint {
+function networkOf(into: Resolving, shape: ScenarioShape['network']): NetworkConfig {
   const base = DEFAULT_NETWORK
   if (shape === undefined) return base
   const path: Path = ['network']
@@ -157,7 +157,7 @@ function networkOf(into: Resolving, shape: ScenarioShape['network']): NetworkBlu
   })
   const range = (
     key: Exclude<keyof typeof shape, 'links' | 'firewall'>,
-    otherwise: NetworkBlueprint['latency'],
+    otherwise: NetworkConfig['latency'],
   ) => rangeAt(into, [...path, key], shape[key], otherwise)
   return {
     latency: range('latency', base.latency),
@@ -222,7 +222,7 @@ function clausesOf(
 
 interface Timed {
   readonly steps: readonly ScenarioStep[]
-  readonly machines: ReadonlyMap<string, MachineBlueprint>
+  readonly machines: ReadonlyMap<string, MachineConfig>
 }
 
 /** Reports everything that would happen after the end. */

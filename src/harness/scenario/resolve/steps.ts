@@ -1,6 +1,6 @@
 import { NEVER, type SimTime } from '../../../base/time.ts'
 import { namesIn } from '../../../etcd/etcdctl/id-variables.ts'
-import type { Intervention } from '../../../world/runtime/action.ts'
+import type { Action } from '../../../world/runtime/action.ts'
 import { renameHosts } from '../../../world/runtime/role-aliases.ts'
 import { machinesAt, movesIn } from '../address-changes.ts'
 import { type Path, problem } from '../issues.ts'
@@ -77,7 +77,7 @@ function checkCopies(into: Resolving, steps: readonly ScenarioStep[]): void {
 }
 
 /** Names by which faults can be healed. */
-export const faultNames = (does: readonly Intervention[]): ReadonlySet<string> =>
+export const faultNames = (does: readonly Action[]): ReadonlySet<string> =>
   new Set(does.filter(isFault).flatMap(({ id }) => (id === undefined ? [] : [id])))
 
 /**
@@ -88,7 +88,7 @@ export const faultNames = (does: readonly Intervention[]): ReadonlySet<string> =
 export function checkHealed(
   into: Resolving,
   path: Path,
-  does: readonly Intervention[],
+  does: readonly Action[],
   known: ReadonlySet<string>,
 ): void {
   for (const done of does) {
@@ -107,7 +107,7 @@ export function checkHealed(
 export function checkIds(
   into: Resolving,
   path: Path,
-  does: readonly Intervention[],
+  does: readonly Action[],
   known: ReadonlySet<string>,
 ): void {
   for (const done of does) {
@@ -131,7 +131,7 @@ export function resolveDoing(
   path: Path,
   shape: Omit<StepShape, 'at'>,
   name: string,
-): readonly Intervention[] {
+): readonly Action[] {
   const at: Path = [...path, 'do']
   const said = shape.do === 'heal' ? { heal: true } : shape.do
   const words = Object.keys(said) as StepWord[]
@@ -144,7 +144,7 @@ export function resolveDoing(
     into.problems.push(problem('SCENARIO_MULTIPLE_ACTIONS', at, { keys: words }))
     return []
   }
-  const read: (step: Step, said: never) => Intervention | readonly Intervention[] =
+  const read: (step: Step, said: never) => Action | readonly Action[] =
     STEP_WORDS[word].read
   const does = [read({ into, path: [...at, word], name }, Object.values(said)[0] as never)].flat()
   return withLasting(into, path, shape, withFound(into, does, { as: shape.as, name }))
@@ -156,9 +156,9 @@ export function resolveDoing(
  */
 function withFound(
   { roles }: Resolving,
-  does: readonly Intervention[],
+  does: readonly Action[],
   { as, name }: { readonly as: string | undefined; readonly name: string },
-): readonly Intervention[] {
+): readonly Action[] {
   if (roles === null || roles.met.size === 0) return does
   const own = does.some(isAsking) ? undefined : as
   const names = new Map(
@@ -184,8 +184,8 @@ function withLasting(
   into: Resolving,
   path: Path,
   { as: id, lasts }: Omit<StepShape, 'at'>,
-  does: readonly Intervention[],
-): readonly Intervention[] {
+  does: readonly Action[],
+): readonly Action[] {
   const hasFault = does.some(isFault)
   // A step without a meaning has a mistake of its own.
   const isIdle = does.length > 0 && !hasFault

@@ -12,7 +12,7 @@ import {
   watchRequest,
 } from '../../../etcd/client/v2-requests.ts'
 import { bytesFromText, textFromBytes } from '../../../sim/network/http.ts'
-import type { Intervention } from '../../../world/runtime/action.ts'
+import type { Action } from '../../../world/runtime/action.ts'
 import { problem } from '../issues.ts'
 import { checkHost, durationAt } from '../resolve/context.ts'
 import { duration, machineName, method, text, writeMethod } from '../schema-primitives.ts'
@@ -38,7 +38,7 @@ function askMember(
   step: Step,
   said: z.output<z.ZodObject<typeof place>>,
   build: (call: MemberCall) => ClientRequest,
-): Intervention {
+): Action {
   const { into, path, name } = step
   const { via, endpoint } = askedMember(step, said)
   const { key, redirects } = said
@@ -61,7 +61,7 @@ const curl = z.strictObject({
 })
 
 /** The request of a `curl` step, made outside of all machines unless `via` says where. */
-export function readCurl(step: Step, said: z.output<typeof curl>): Intervention {
+export function readCurl(step: Step, said: z.output<typeof curl>): Action {
   const { into, path, name } = step
   const via = said.via ?? 'operator'
   if (said.via !== undefined) checkHost(into, [...path, 'via'], via)

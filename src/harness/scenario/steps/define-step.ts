@@ -1,13 +1,13 @@
 import type * as z from 'zod'
-import type { Edition } from '../../../base/version.ts'
-import type { Fault, Intervention } from '../../../world/runtime/action.ts'
-import type { MachineBlueprint } from '../../../world/runtime/config.ts'
+import type { EtcdVersion } from '../../../base/version.ts'
+import type { Fault, Action } from '../../../world/runtime/action.ts'
+import type { MachineConfig } from '../../../world/runtime/config.ts'
 import type { Path } from '../issues.ts'
 import { checkMachine, type Resolving } from '../resolve/context.ts'
 import type { WrittenFiles } from '../written-files.ts'
 
 /** The intervention of a kind. */
-export type Of<K extends Intervention['kind']> = Extract<Intervention, { readonly kind: K }>
+export type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 
 /** One step while it is given its meaning. */
 export interface Step {
@@ -20,8 +20,8 @@ export interface Step {
 
 /** What words lean on when they are written. */
 export interface StepWriting {
-  readonly edition: Edition
-  readonly machines: readonly MachineBlueprint[]
+  readonly edition: EtcdVersion
+  readonly machines: readonly MachineConfig[]
   readonly beside: WrittenFiles
 }
 
@@ -30,17 +30,17 @@ export interface Reading<S extends z.ZodType> {
   /** What stands behind the word. */
   readonly schema: S
   /** What is done. Mistakes are reported to the step, and something is given all the same. */
-  readonly read: (step: Step, said: z.output<S>) => Intervention | readonly Intervention[]
+  readonly read: (step: Step, said: z.output<S>) => Action | readonly Action[]
 }
 
 /** A word with the way back from what it means. */
-interface Word<S extends z.ZodType, I extends Intervention> extends Reading<S> {
+interface Word<S extends z.ZodType, I extends Action> extends Reading<S> {
   /** Only a machine's name where that says all: then one step can name several machines. */
   readonly write: (does: I, writing: StepWriting) => z.input<S>
 }
 
 /** A word for what is done in a moment. */
-export const act = <S extends z.ZodType, I extends Exclude<Intervention, Fault>>(
+export const act = <S extends z.ZodType, I extends Exclude<Action, Fault>>(
   word: Word<S, I>,
 ) => ({ ...word, isFault: false }) as const
 
@@ -55,8 +55,8 @@ export const short = <S extends z.ZodType>(word: Reading<S>) => word
 export function forEachMachine(
   step: Step,
   names: string | readonly string[],
-  make: (machine: string) => Intervention,
-): readonly Intervention[] {
+  make: (machine: string) => Action,
+): readonly Action[] {
   if (typeof names === 'string') {
     checkMachine(step.into, step.path, names)
     return [make(names)]

@@ -5,7 +5,7 @@ import { splitWords } from '../../../etcd/etcdctl/shell-split.ts'
 import { addressOf } from '../../../world/runtime/config.ts'
 import { type Path, problem, type ScenarioIssue } from '../issues.ts'
 import { duration, machineName, machines, text } from '../schema-primitives.ts'
-import { editionTraits } from '../version-traits.ts'
+import { versionTraits } from '../version-traits.ts'
 import { act, type Of, type Step, type StepWriting } from './define-step.ts'
 import { askedMember, timeoutOf } from './request-target.ts'
 
@@ -87,7 +87,7 @@ function writeEtcdctl(
   { via, args, input, endpoints, limitUs }: Of<'etcdctl'>,
   { edition, machines }: StepWriting,
 ): z.input<typeof etcdctl> {
-  const { clientPort } = editionTraits(edition)
+  const { clientPort } = versionTraits(edition)
   const to = endpoints.map((endpoint) => {
     const asked = machines.find((one) => endpoint === `http://${addressOf(one)}:${clientPort}`)
     const [, found = via] = /^http:\/\/([A-Za-z][^:]*):/.exec(endpoint) ?? []

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { formatDuration } from '../../../base/text/duration.ts'
-import type { Intervention, MachineChange } from '../../../world/runtime/action.ts'
+import type { Action, MachineChange } from '../../../world/runtime/action.ts'
 import { problem } from '../issues.ts'
 import { checkMachine, durationAt, isIpv4, signedDurationAt } from '../resolve/context.ts'
 import { duration, machineName, machines, program, text } from '../schema-primitives.ts'
@@ -13,7 +13,7 @@ type Ordered = 'stop' | 'wipe' | 'pause' | 'resume' | 'copy-disk' | 'full-disk' 
 const order = <K extends Ordered>(kind: K) => ({
   schema: machines,
   read: (step: Step, names: string | readonly string[]) =>
-    forEachMachine(step, names, (machine) => ({ kind, machine }) as Intervention),
+    forEachMachine(step, names, (machine) => ({ kind, machine }) as Action),
   write: ({ machine }: { readonly kind: K; readonly machine: string }) => machine,
 })
 
@@ -32,13 +32,13 @@ const booting = <K extends 'boot' | 'reboot'>(kind: K) => ({
   ]),
   read(step: Step, said: string | readonly string[] | BootShape) {
     if (!isBootShape(said)) {
-      return forEachMachine(step, said, (machine) => ({ kind, machine }) as Intervention)
+      return forEachMachine(step, said, (machine) => ({ kind, machine }) as Action)
     }
     const { machine } = said
     checkMachine(step.into, [...step.path, 'machine'], machine)
     const change = changeOf(step, said)
     const isChange = Object.keys(change).length > 0
-    return { kind, machine, ...(isChange ? { change } : {}) } as Intervention
+    return { kind, machine, ...(isChange ? { change } : {}) } as Action
   },
   write({ machine, change }: Booting<K>, { beside }: StepWriting) {
     if (change === undefined) return machine

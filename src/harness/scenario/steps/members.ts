@@ -6,7 +6,7 @@ import { addressOf } from '../../../world/runtime/config.ts'
 import { problem } from '../issues.ts'
 import { checkMachine } from '../resolve/context.ts'
 import { machineName, text } from '../schema-primitives.ts'
-import { editionTraits } from '../version-traits.ts'
+import { versionTraits } from '../version-traits.ts'
 import { act, type Of, type Step, type StepWriting } from './define-step.ts'
 import { asked, askedMember, timeoutOf } from './request-target.ts'
 
@@ -70,7 +70,7 @@ function changeOf(
   const ip = machine === undefined ? '0.0.0.0' : addressOf(machine)
   const hosts = [...new Set([ip, machine?.publicIpv4 ?? ip])]
   const given = said['peer-urls']
-  const peerUrls = given ?? [`http://${ip}:${editionTraits(into.edition).peerPort}`]
+  const peerUrls = given ?? [`http://${ip}:${versionTraits(into.edition).peerPort}`]
   if (kind === 'add') return { kind, member: name, peerUrls }
   if (kind !== 'update') {
     const at = [...path, 'peer-urls']
@@ -90,7 +90,7 @@ function writeChange(
   { via, endpoint, change, timeoutUs }: Of<'member'>,
   { edition, machines }: StepWriting,
 ): z.input<typeof member> {
-  const { clientPort } = editionTraits(edition)
+  const { clientPort } = versionTraits(edition)
   const asked = machines.find(
     (machine) => endpoint === `http://${addressOf(machine)}:${clientPort}`,
   )

@@ -1,5 +1,5 @@
 import type * as z from 'zod'
-import type { Fault, Intervention } from '../../../world/runtime/action.ts'
+import type { Fault, Action } from '../../../world/runtime/action.ts'
 import { CLIENT_WORDS } from './clients.ts'
 import type { Of, StepWriting } from './define-step.ts'
 import { DISCOVERY_WORDS } from './discovery.ts'
@@ -10,14 +10,14 @@ import { NETWORK_WORDS } from './network.ts'
 import { RELAY_WORDS } from './raw-request.ts'
 
 /** What the word must know that writes a kind of intervention. */
-interface Writer<K extends Intervention['kind']> {
+interface Writer<K extends Action['kind']> {
   readonly write: (does: Of<K>, writing: StepWriting) => unknown
   readonly isFault: K extends Fault['kind'] ? true : false
 }
 
 /** Every kind of intervention has a word of its name, but for these two. */
 type Writers = {
-  readonly [K in Exclude<Intervention['kind'], 'request' | 'tamper-reply'>]: Writer<K>
+  readonly [K in Exclude<Action['kind'], 'request' | 'tamper-reply'>]: Writer<K>
 } & {
   readonly curl: Writer<'request'>
   readonly 'lose-reply': Writer<'tamper-reply'>
@@ -47,24 +47,24 @@ export const STEP_FIELDS = Object.fromEntries(
 ) as { readonly [W in StepWord]: z.ZodOptional<(typeof STEP_WORDS)[W]['schema']> }
 
 /** An intervention as it stands behind `do`. */
-export function writeWord(does: Intervention, writing: StepWriting): object {
+export function writeWord(does: Action, writing: StepWriting): object {
   const word = wordFor(does)
   const write: (does: never, writing: StepWriting) => unknown = WRITERS[word].write
   return { [word]: write(does as never, writing) }
 }
 
-function wordFor(does: Intervention): keyof Writers {
+function wordFor(does: Action): keyof Writers {
   if (does.kind === 'request') return 'curl'
   if (does.kind !== 'tamper-reply') return does.kind
   return does.effect.kind === 'lost' ? 'lose-reply' : 'delay-reply'
 }
 
 /** Whether something is done that has an end. */
-export const isFault = (does: Intervention): does is Fault => WRITERS[wordFor(does)].isFault
+export const isFault = (does: Action): does is Fault => WRITERS[wordFor(does)].isFault
 
 type Asking = Of<'request' | 'member' | 'etcdctl' | 'relay'>
 
-const ASKING: ReadonlySet<Intervention['kind']> = new Set<Asking['kind']>([
+const ASKING: ReadonlySet<Action['kind']> = new Set<Asking['kind']>([
   'request',
   'member',
   'etcdctl',
@@ -72,4 +72,4 @@ const ASKING: ReadonlySet<Intervention['kind']> = new Set<Asking['kind']>([
 ])
 
 /** Whether something is done whose answer has a name. */
-export const isAsking = (does: Intervention): does is Asking => ASKING.has(does.kind)
+export const isAsking = (does: Action): does is Asking => ASKING.has(does.kind)

@@ -3,7 +3,7 @@ import { addressOf } from '../../../world/runtime/config.ts'
 import { problem } from '../issues.ts'
 import { checkHost, checkMachine, durationAt } from '../resolve/context.ts'
 import { duration, machineName } from '../schema-primitives.ts'
-import { editionTraits } from '../version-traits.ts'
+import { versionTraits } from '../version-traits.ts'
 import type { Step } from './define-step.ts'
 
 /** Who is asked, by whom and for how long: what all calls of a member say. */
@@ -34,7 +34,7 @@ export function askedMember(
   const machine = into.machines.get(to ?? '')
   // A machine that is found when the step happens stands there by its name.
   const ip = machine === undefined ? (to ?? '0.0.0.0') : addressOf(machine)
-  return { via, endpoint: `http://${ip}:${editionTraits(into.edition).clientPort}` }
+  return { via, endpoint: `http://${ip}:${versionTraits(into.edition).clientPort}` }
 }
 
 /** The limit that a step sets for its whole request; undefined when it sets none. */

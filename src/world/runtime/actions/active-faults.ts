@@ -20,9 +20,9 @@ export function enforce(core: Core, does: Fault): FaultInForce {
 /** Takes faults out of force, each with its end; what they have done is for the caller to undo. */
 export function repeal(
   core: Core,
-  isMeant: (fault: FaultInForce) => boolean,
+  violationExpected: (fault: FaultInForce) => boolean,
 ): readonly FaultInForce[] {
-  const meant = core.faults.filter(isMeant)
+  const meant = core.faults.filter(violationExpected)
   if (meant.length === 0) return meant
   core.faults = core.faults.filter((fault) => !meant.includes(fault))
   for (const { number } of meant) core.deadlines.disarm(ENDS, number)

@@ -3,13 +3,13 @@ import { withIds } from '../../../etcd/etcdctl/id-variables.ts'
 import type { EtcdctlOptions } from '../../../etcd/etcdctl/process-io.ts'
 import { etcdctl } from '../../../etcd/etcdctl/program.ts'
 import { sendFurther } from '../../../sim/network/request-stream.ts'
-import type { Intervention } from '../action.ts'
+import type { Action } from '../action.ts'
 import { addressOf } from '../config.ts'
 import type { Core } from '../core.ts'
 import { signalProcess, spawnProcess } from '../process-lifecycle.ts'
 import type { Process } from '../processes.ts'
 
-type Of<K extends Intervention['kind']> = Extract<Intervention, { readonly kind: K }>
+type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 
 /** Runs a client on a host, at once. */
 function runClient(core: Core, via: string, program: string, options: object): void {
@@ -36,8 +36,8 @@ export function runEtcdctl(core: Core, does: Of<'etcdctl'>): void {
   const { id, via, limitUs } = does
   const addressAt = (name: string): string | undefined => {
     const number = core.hostNumbers.get(name)
-    const blueprint = number === undefined ? null : core.machine(number).blueprint
-    return blueprint === null ? undefined : addressOf(blueprint)
+    const worldConfig = number === undefined ? null : core.machine(number).worldConfig
+    return worldConfig === null ? undefined : addressOf(worldConfig)
   }
   const args = does.args.map((word) => withIds(word, addressAt))
   const input = withIds(does.input, addressAt)

@@ -1,10 +1,10 @@
 import type { HostMode } from '../../../sim/network/state.ts'
-import type { Fault, Intervention } from '../action.ts'
+import type { Fault, Action } from '../action.ts'
 import type { Core } from '../core.ts'
 import { setDiscovery } from '../discovery-host.ts'
 import { isForGood, repeal } from './active-faults.ts'
 
-type Of<K extends Intervention['kind']> = Extract<Intervention, { readonly kind: K }>
+type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 
 /** What is a state of a host: of several, the latest that is in force holds. */
 type HostState = Of<'host' | 'discovery'>
@@ -47,8 +47,8 @@ function modeOf(does: Fault): HostMode {
 /** Lets the firewall have the rules of the blueprint and those that are in force. */
 export function settleFirewall(core: Core): void {
   const rules = core.faults.flatMap(({ does }) => (does.kind === 'firewall' ? [does] : []))
-  core.network.firewall = [...core.blueprint.network.firewall, ...rules]
-  core.network.barred.clear()
+  core.network.firewall = [...core.worldConfig.network.firewall, ...rules]
+  core.network.blocked.clear()
 }
 
 /** Lets the answer to one exchange to come be lost or late. */

@@ -1,12 +1,12 @@
 import { monotonicDelay, TRUE_CLOCK, wallClockAt } from '../../../sim/kernel/clock.ts'
-import type { FaultInForce, Intervention, MachineChange } from '../action.ts'
+import type { FaultInForce, Action, MachineChange } from '../action.ts'
 import type { Core } from '../core.ts'
 import type { Machine } from '../machines.ts'
 import { crash, pause, powerOn, resume, shutDown, skewClock } from '../power.ts'
 import { signalProcess, spawnProcess } from '../process-lifecycle.ts'
 import { isForGood, keepsOff, keepsStill, repeal } from './active-faults.ts'
 
-type Of<K extends Intervention['kind']> = Extract<Intervention, { readonly kind: K }>
+type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 
 /** Takes the power from a machine, in good order or at once. */
 export function cutPower(core: Core, does: Of<'stop' | 'crash'>, number: number): void {
@@ -100,12 +100,12 @@ function adjustClock(core: Core, machine: Machine): void {
     wallClock += does.byUs + monotonicDelay({ ...TRUE_CLOCK, driftPpm: does.driftPpm }, span) - span
     driftPpm += does.driftPpm
   }
-  const possible = Math.max(-MOST_DRIFT_PPM, Math.min(MOST_DRIFT_PPM, driftPpm))
+  const possible = Math.max(-MAX_DRIFT_PPM, Math.min(MAX_DRIFT_PPM, driftPpm))
   skewClock(core, machine, wallClock - wallClockAt(machine.clock, now, 0), possible)
 }
 
 /** A clock that is wrong by more than a tenth is none. */
-const MOST_DRIFT_PPM = 100_000
+const MAX_DRIFT_PPM = 100_000
 
 /** Starts a program without a unit. */
 export function startProgram(core: Core, { machine: name, program, env, args }: Of<'start'>): void {

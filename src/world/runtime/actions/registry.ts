@@ -4,7 +4,7 @@ import {
   type LinkFault,
   removeFault,
 } from '../../../sim/network/link-faults.ts'
-import type { Fault, FaultInForce, Intervention } from '../action.ts'
+import type { Fault, FaultInForce, Action } from '../action.ts'
 import type { Core } from '../core.ts'
 import { copyDisk, restoreDisk, resume, wipe } from '../power.ts'
 import { enforce, keepsStill, repeal } from './active-faults.ts'
@@ -13,7 +13,7 @@ import { beginState, settleFirewall, settleState, spareReply, tamperWithReply } 
 import { linksAcross, linksBetween } from './links.ts'
 import * as machines from './machines.ts'
 
-type Of<K extends Intervention['kind']> = Extract<Intervention, { readonly kind: K }>
+type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 
 /** What is done in a moment. */
 interface ActDeed<A> {
@@ -31,7 +31,7 @@ interface FaultDeed<F> {
   readonly end: (core: Core, does: F, number: number) => void
 }
 
-type DeedOf<K extends Intervention['kind']> =
+type DeedOf<K extends Action['kind']> =
   Of<K> extends Fault ? FaultDeed<Of<K>> : ActDeed<Of<K>>
 
 const onMachine = ({ machine }: { readonly machine: string }) => [machine]
@@ -43,7 +43,7 @@ const nowhere = () => []
 const LINK_FAULT: FaultDeed<Of<LinkFault['kind']>> = {
   hosts: onBoth,
   begin(core, does, number) {
-    if (does.kind === 'block') core.network.barred.clear()
+    if (does.kind === 'block') core.network.blocked.clear()
     for (const link of linksBetween(core, does.from, does.to)) addFault(link, number, does)
   },
   end(core, { from, to }, number) {
@@ -56,7 +56,7 @@ const LINK_FAULTS = Object.fromEntries(LINK_FAULT_KINDS.map((kind) => [kind, LIN
 }
 
 /** Every intervention: which hosts it names, and what it does. */
-const DEEDS: { readonly [K in Intervention['kind']]: DeedOf<K> } = {
+const DEEDS: { readonly [K in Action['kind']]: DeedOf<K> } = {
   ...LINK_FAULTS,
   partition: {
     hosts: ({ groups }) => groups.flat(),
@@ -136,13 +136,13 @@ const DEEDS: { readonly [K in Intervention['kind']]: DeedOf<K> } = {
 type AnyDeed = ActDeed<never> | FaultDeed<never>
 
 /** Names of the hosts that an intervention is about; `*` can be among them. */
-export function hostsOf(does: Intervention): readonly string[] {
+export function hostsOf(does: Action): readonly string[] {
   const deed: AnyDeed = DEEDS[does.kind]
   return deed.hosts(does as never)
 }
 
-/** Does what an outsider wants; `checkIntervention` has let it pass. */
-export function intervene(core: Core, does: Intervention): void {
+/** Does what an outsider wants; `checkAction` has let it pass. */
+export function intervene(core: Core, does: Action): void {
   core.cause = 0
   core.tell(null, { kind: 'action.applied', does })
   const deed: AnyDeed = DEEDS[does.kind]
@@ -156,8 +156,8 @@ export function endFault(core: Core, number: number): void {
   undo(core, (fault) => fault.number === number, true)
 }
 
-function undo(core: Core, isMeant: (fault: FaultInForce) => boolean, isTold = false): void {
-  for (const { number, does } of repeal(core, isMeant)) {
+function undo(core: Core, violationExpected: (fault: FaultInForce) => boolean, isTold = false): void {
+  for (const { number, does } of repeal(core, violationExpected)) {
     if (isTold) core.tell(null, { kind: 'fault.healed', does })
     const deed: AnyDeed = DEEDS[does.kind]
     if ('end' in deed) deed.end(core, does as never, number)

@@ -2,7 +2,7 @@ import { type Issue, SimError, throwIssue } from '../../../base/errors.ts'
 import { parseUrl } from '../../../base/go/url.ts'
 import { nearestName } from '../../../base/text/suggest.ts'
 import { days, NEVER } from '../../../base/time.ts'
-import type { Intervention } from '../action.ts'
+import type { Action } from '../action.ts'
 import type { Core } from '../core.ts'
 import { hostsOf } from './registry.ts'
 
@@ -11,7 +11,7 @@ import { hostsOf } from './registry.ts'
  *
  * @throws {SimError} WORLD_UNKNOWN_HOST, WORLD_UNKNOWN_PROGRAM, WORLD_BAD_URL, WORLD_BAD_NUMBER.
  */
-export function checkIntervention(core: Core, does: Intervention): void {
+export function checkAction(core: Core, does: Action): void {
   for (const name of hostsOf(does)) {
     if (name !== '*' && !core.hostNumbers.has(name)) refuseHost(core, name, does.kind)
   }
@@ -27,7 +27,7 @@ export function checkIntervention(core: Core, does: Intervention): void {
   checkNumbers(does)
 }
 
-type Start = Extract<Intervention, { readonly kind: 'start' }>
+type Start = Extract<Action, { readonly kind: 'start' }>
 
 function checkProgram(core: Core, { machine, program }: Start): void {
   if (core.programs.find(program, core.machineNamed(machine).edition) !== undefined) return
@@ -38,20 +38,20 @@ function checkProgram(core: Core, { machine, program }: Start): void {
   })
 }
 
-function urlIn(does: Intervention): string | undefined {
+function urlIn(does: Action): string | undefined {
   if (does.kind === 'member') return does.endpoint
   return does.kind === 'request' ? does.url : undefined
 }
 
 /** Host names that a message lists: a fleet has thousands. */
-const MOST_LISTED = 12
+const MAX_LISTED = 12
 
 /** Says that no host has a name that `where` gives. */
 export function refuseHost(core: Core, name: string, where: string): never {
   const known = [...core.hostNumbers.keys()]
   const close = nearestName(name, known)
-  const listed = known.slice(0, MOST_LISTED).join(', ')
-  const more = known.length > MOST_LISTED ? ', ...' : ''
+  const listed = known.slice(0, MAX_LISTED).join(', ')
+  const more = known.length > MAX_LISTED ? ', ...' : ''
   return throwIssue({
     code: 'WORLD_UNKNOWN_HOST',
     message: `No host is called "${name}" (in ${where}).`,
@@ -83,13 +83,13 @@ const RANGES: ReadonlyMap<string, Range> = new Map([
   ['nth', { least: 1, most: 2 ** 31 - 1, example: '1' }],
 ])
 
-function checkNumbers(does: Intervention): void {
+function checkNumbers(does: Action): void {
   const issues: Issue[] = []
   collectIssues(does.kind, does, issues)
   if (issues.length > 0) throw new SimError(issues)
 }
 
-function collectIssues(kind: Intervention['kind'], fields: object, issues: Issue[]): void {
+function collectIssues(kind: Action['kind'], fields: object, issues: Issue[]): void {
   for (const field in fields) {
     const value = (fields as Readonly<Record<string, unknown>>)[field]
     if (field === 'effect' && typeof value === 'object' && value !== null) {

@@ -23,7 +23,7 @@ export interface Landmark {
   }
   readonly awaited: readonly Awaited[]
   /** See `Program.leftUntil`. */
-  readonly leftUntil: readonly number[]
+  readonly fastForwardLimits: readonly number[]
   /** A copy. */
   readonly state: WorldState
 }
@@ -36,7 +36,7 @@ export function landmarkOf(core: Core): Landmark {
     at,
     counts: { handled, told, draws: chance.draws, pinned: chance.pinned },
     awaited,
-    leftUntil: leftUntil(core, awaited),
+    fastForwardLimits: fastForwardLimits(core, awaited),
     state: copyState(core),
   }
 }
@@ -55,7 +55,7 @@ function copyState(core: Core): WorldState {
   return [cloneNetwork(network), machines.map(cloneMachine), copies]
 }
 
-function leftUntil(core: Core, awaited: readonly Awaited[]): readonly number[] {
+function fastForwardLimits(core: Core, awaited: readonly Awaited[]): readonly number[] {
   const left = [...connectionsLeft(core.network)]
   for (const { payload } of awaited) {
     if (payload) left.push(triesLeft(isOfDial(payload.kind), payload.attempt))
@@ -63,7 +63,7 @@ function leftUntil(core: Core, awaited: readonly Awaited[]): readonly number[] {
   for (const process of core.processes.values()) {
     if (process.status !== 'running') continue
     const { row, system } = core.faceOf(process)
-    left.push(...(row.program.leftUntil?.(process.state, system as never) ?? []))
+    left.push(...(row.program.fastForwardLimits?.(process.state, system as never) ?? []))
   }
   return left
 }

@@ -59,7 +59,7 @@ function compare(
     times,
     Math.floor((nextTurn - 1 - third.at) / lengthUs),
     toldTimes(notes, told, lengthUs, comparison),
-    timesLeft(first.leftUntil, second.leftUntil, third.leftUntil),
+    timesLeft(first.fastForwardLimits, second.fastForwardLimits, third.fastForwardLimits),
   )
   if (most * (third.counts.handled - second.counts.handled) < LEAST_EVENTS) return 0
   return Math.min(most, comparison.timesOf(first.state, second.state, third.state))

@@ -16,11 +16,11 @@ export interface Horizon {
 /** Shorter times are lived through: they cost little, and each packet can be looked at afterwards. */
 const LEAST_US = minutes(5)
 /** Ends of rounds that are kept in mind: enough for a cycle of twenty rounds. */
-const MOST_LANDMARKS = 40
+const MAX_LANDMARKS = 40
 /** When more has come or gone in a round, such as packets for a machine that is gone, it is no time to look. */
-const MOST_CHANGED = 64
+const MAX_CHANGED = 64
 /** Most looks that can be had in advance, one a round: a world may need a while to settle. */
-const MOST_LOOKS = 128
+const MAX_LOOKS = 128
 /** For each machine: living through so many events costs ten times as much as a look. */
 const EVENTS_PER_LOOK = 200
 
@@ -38,7 +38,7 @@ const EVENTS_PER_LOOK = 200
 export class QuietTimes {
   private trail: Landmark[] = []
   /** Looks that are earned, and the events that were handled until then. */
-  private looks = MOST_LOOKS
+  private looks = MAX_LOOKS
   private handled = 0
   /** Looks are saved up until they are enough for a long cycle. */
   private isSaving = false
@@ -48,7 +48,7 @@ export class QuietTimes {
   /** A quiet round has ended: leaps ahead if the world repeats itself. */
   endRound(core: Core, horizon: Horizon): void {
     const isWorthwhile = horizon.until - core.now >= LEAST_US
-    const isSettled = Math.abs(core.queue.size - this.pending) <= MOST_CHANGED
+    const isSettled = Math.abs(core.queue.size - this.pending) <= MAX_CHANGED
     this.pending = core.queue.size
     if (isWorthwhile && isSettled && this.hasLooks(core)) this.look(core, horizon)
   }
@@ -62,8 +62,8 @@ export class QuietTimes {
   private hasLooks(core: Core): boolean {
     const earned = (core.handled - this.handled) / (EVENTS_PER_LOOK * core.machines.length)
     this.handled = core.handled
-    this.looks = Math.min(MOST_LOOKS, this.looks + earned)
-    if (this.isSaving) this.isSaving = this.looks < MOST_LANDMARKS
+    this.looks = Math.min(MAX_LOOKS, this.looks + earned)
+    if (this.isSaving) this.isSaving = this.looks < MAX_LANDMARKS
     else if (this.looks < 1) {
       this.isSaving = true
       this.beginAnew(core)
@@ -84,7 +84,7 @@ export class QuietTimes {
       return
     }
     this.trail.push(now)
-    if (this.trail.length > MOST_LANDMARKS) this.trail.shift()
+    if (this.trail.length > MAX_LANDMARKS) this.trail.shift()
   }
 }
 

@@ -6,7 +6,7 @@ import { type MachineClock, wallClockAt } from '../../../sim/kernel/clock.ts'
 import { emitAll, type Repetition } from '../../../sim/kernel/sink.ts'
 import type { Core } from '../core.ts'
 import { dated, type Notes, type Told } from '../event-template.ts'
-import type { Stamped } from '../trace-record.ts'
+import type { StampedEvent } from '../trace-record.ts'
 import type { Comparison } from './steady-state.ts'
 
 /** What is told again. */
@@ -54,7 +54,7 @@ export function tellAgain(core: Core, notes: Notes, { count, times, comparison }
 const constantly = (digest: number) => () => digest
 
 /** The events of one cycle, as often as it is repeated. */
-class Retold implements Repetition<Stamped> {
+class Retold implements Repetition<StampedEvent> {
   readonly length: number
   readonly kinds: ReadonlySet<string>
   /** How each event of a cycle goes on. */
@@ -70,7 +70,7 @@ class Retold implements Repetition<Stamped> {
     this.kinds = new Set(last.map(({ event }) => event.kind))
     this.courses = last.map((told, place) => courseOf(before[place] ?? told, told))
     this.seq = core.seq
-    this.startUs = core.blueprint.startUs
+    this.startUs = core.worldConfig.startUs
     this.hosts = core.machines.map(({ name, clock }) => ({ name, clock }))
   }
 
@@ -80,7 +80,7 @@ class Retold implements Repetition<Stamped> {
     return course(Math.floor(place / courses.length) + 1)
   }
 
-  at(place: number): Stamped {
+  at(place: number): StampedEvent {
     const { at, host, cause, event, date } = this.told(place)
     const known = host === null ? undefined : this.hosts[host]
     const wallClock = known === undefined ? 0 : wallClockAt(known.clock, at, this.startUs)

@@ -3,7 +3,7 @@ import { courseOf, FOR_EVER, steadyNumber, steadyText } from '../../../base/extr
 import { InFlight } from '../../../sim/network/in-flight.ts'
 
 /** More entries of a log than these are not compared one by one. */
-const MOST_COMPARED = 1000
+const MAX_COMPARED = 1000
 
 /**
  * Compares a state with what it was at two former moments, equally far apart, and knows how it goes on when it
@@ -95,7 +95,7 @@ export class Comparison {
   private timesOfLog(first: Log, second: Log, third: Log): number {
     if (!third.continues(second)) {
       const [one, two, three] = [first.pieces(), second.pieces(), third.pieces()]
-      return three.newest.items.length > MOST_COMPARED ? 0 : this.timesOf(one, two, three)
+      return three.newest.items.length > MAX_COMPARED ? 0 : this.timesOf(one, two, three)
     }
     const count = third.next - second.next
     const isSteady = second.continues(first) && second.next - first.next === count

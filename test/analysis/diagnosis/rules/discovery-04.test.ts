@@ -28,7 +28,7 @@ function refused(number: number, peers: readonly string[], reason: RefusalReason
 const FOUNDED: readonly Told[] = [
   [1, 'm1', { kind: 'discovery.registered', token, name: 'm1', url: 'http://10.0.0.1:7001' }],
   [2, 'm1', { kind: 'discovery.state-created', token }],
-  [3, 'm1', { kind: 'cluster.created', name: 'm1', lineage: 'x', token }],
+  [3, 'm1', { kind: 'cluster.created', name: 'm1', clusterId: 'x', token }],
 ]
 const GONE: Told = [5, 'm1', { kind: 'machine.crashed', disk: 'kept' }]
 

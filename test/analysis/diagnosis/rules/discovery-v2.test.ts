@@ -11,10 +11,10 @@ const starts = (at: number, machine: string): Told => [
   machine,
   { kind: 'process.started', process: 1, program: 'etcd' },
 ]
-const begins = (at: number, machine: string, lineage = A, members = ['1', '2']): Told => [
+const begins = (at: number, machine: string, clusterId = A, members = ['1', '2']): Told => [
   at,
   machine,
-  { kind: 'cluster.bootstrapped', name: machine, id: '1', lineage, token, members },
+  { kind: 'cluster.bootstrapped', name: machine, id: '1', clusterId, token, members },
 ]
 const refused = (at: number, machine: string, reason: RefusalReason): readonly Told[] => [
   starts(at, machine),

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { IssueData } from '../../../../src/base/errors.ts'
-import type { BarredWhy } from '../../../../src/sim/network/event.ts'
+import type { BlockReason } from '../../../../src/sim/network/event.ts'
 import type { ConnectionFailure } from '../../../../src/sim/network/http.ts'
 import { runOf, type Told } from '../../../world/trace/run-builder.ts'
 import { findingsIn } from './findings.ts'
@@ -15,7 +15,7 @@ const sayingsOf = (...told: readonly Told[]): readonly unknown[] =>
   findingsIn(runOf(...told)).map(({ sentence, evidence }) => [sentence, evidence])
 
 /** m1 gives out its address; m2 dials it and is barred. */
-function barred(why: BarredWhy, dialled = address): readonly Told[] {
+function blocked(why: BlockReason, dialled = address): readonly Told[] {
   return [
     [1, 'm1', { kind: 'discovery.registered', token, name: 'a', url: `http://${address}` }],
     [2, 'm2', { kind: 'dial.blocked', to: 'm1', address: dialled, why }],
@@ -39,26 +39,26 @@ const flawed = (code: string, data: IssueData): Told => [
 ]
 
 test("an address without a route is its owner's mistake, not that of whoever dials it", () => {
-  expect(sayingsOf(...barred('no-route'))).toEqual([
+  expect(sayingsOf(...blocked('no-route'))).toEqual([
     [
       'm1 gave out the peer address 10.0.0.1:7001, which is private to its region: m2 is in another one and has no way there.',
       [1, 2],
     ],
   ])
-  expect(namesOf(...barred('no-route'))).toEqual(['unreachable-peer-address m1'])
+  expect(namesOf(...blocked('no-route'))).toEqual(['unreachable-peer-address m1'])
 })
 
 test('a firewall is told for the machine that it keeps away', () => {
-  expect(sayingsOf(...barred('firewall'))).toEqual([
+  expect(sayingsOf(...blocked('firewall'))).toEqual([
     ['A firewall keeps m2 from 10.0.0.1:7001, the peer address of m1.', [1, 2]],
   ])
-  expect(namesOf(...barred('firewall'))).toEqual(['firewall m2'])
+  expect(namesOf(...blocked('firewall'))).toEqual(['firewall m2'])
 })
 
 test.each(['no-route', 'firewall'] as const)(
   "a dial to an address that no peer has given out is nobody's trouble (%s)",
   (why) => {
-    expect(namesOf(...barred(why, '10.0.0.1:22'))).toEqual([])
+    expect(namesOf(...blocked(why, '10.0.0.1:22'))).toEqual([])
   },
 )
 

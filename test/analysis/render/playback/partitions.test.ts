@@ -5,9 +5,9 @@ import {
   cutsAfter,
   islandsOf,
 } from '../../../../src/analysis/render/playback/partitions.ts'
-import type { Intervention } from '../../../../src/index.ts'
+import type { Action } from '../../../../src/index.ts'
 
-function after(...deeds: readonly Intervention[]): readonly Cut[] {
+function after(...deeds: readonly Action[]): readonly Cut[] {
   return deeds.reduce<readonly Cut[]>(
     (cuts, does) => cutsAfter(cuts, { kind: 'action.applied', does }),
     [],
@@ -18,7 +18,7 @@ function after(...deeds: readonly Intervention[]): readonly Cut[] {
 const actorsOf = (...terms: readonly (number | null)[]) =>
   Object.fromEntries(terms.map((term, position) => [`m${position + 1}`, { term }]))
 
-const link = (one: string, other: string): Intervention => ({
+const link = (one: string, other: string): Action => ({
   kind: 'partition',
   groups: [[one], [other]],
   id: `${one} and ${other}`,

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { BrokenPromise } from '../../../../src/base/assert.ts'
+import { AssertionError } from '../../../../src/base/assert.ts'
 import type { ConfOperation } from '../../../../src/etcd/raft/conf-change.ts'
 import type { RaftConfig } from '../../../../src/etcd/raft/config.ts'
 import { createRaft } from '../../../../src/etcd/raft/create.ts'
@@ -84,7 +84,7 @@ export class RecordedNode {
       const difference = told ?? this.handOuts(raft)
       if (difference !== undefined) return difference
     } catch (error) {
-      if (!(error instanceof BrokenPromise)) throw error
+      if (!(error instanceof AssertionError)) throw error
       panic = error instanceof RaftPanic ? error.reason.kind : error.message
     }
     const draws = this.drawnTooMany - this.timeouts.length

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { BrokenPromise } from '../../../../src/base/assert.ts'
+import { AssertionError } from '../../../../src/base/assert.ts'
 import type { RaftConfig } from '../../../../src/etcd/raft/config.ts'
 import {
   canDeliver,
@@ -104,8 +104,8 @@ describe('a log', () => {
     raiseCommit(whole, 4)
 
     expect(whole.committed).toBe(7)
-    expect(() => putEntries(whole, entriesOf(7, [6]))).toThrow(BrokenPromise)
-    expect(() => raiseCommit(whole, 9)).toThrow(BrokenPromise)
+    expect(() => putEntries(whole, entriesOf(7, [6]))).toThrow(AssertionError)
+    expect(() => raiseCommit(whole, 9)).toThrow(AssertionError)
   })
 })
 
@@ -197,6 +197,6 @@ describe('the apply cursor', () => {
     markApplied(cursor, whole, 4, 0)
 
     expect([cursor.applied, cursor.delivered]).toEqual([5, 5])
-    expect(() => markApplied(cursor, whole, 7, 0)).toThrow(BrokenPromise)
+    expect(() => markApplied(cursor, whole, 7, 0)).toThrow(AssertionError)
   })
 })

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { BrokenPromise } from '../../../../src/base/assert.ts'
+import { AssertionError } from '../../../../src/base/assert.ts'
 import { MemoryStorage } from '../../../../src/etcd/raft/log/memory-storage.ts'
 import { COMPACTED, UNAVAILABLE } from '../../../../src/etcd/raft/log/storage.ts'
 import { confStateOf } from '../member.ts'
@@ -49,7 +49,7 @@ describe('a storage in memory', () => {
   })
 
   test('breaks a promise rather than leave a gap', () => {
-    expect(() => storage().append(entriesOf(8, [8]))).toThrow(BrokenPromise)
+    expect(() => storage().append(entriesOf(8, [8]))).toThrow(AssertionError)
   })
 
   test('gives at least one entry however small the limit', () => {
@@ -63,7 +63,7 @@ describe('a storage in memory', () => {
 
     expect([held.compact(3), held.compact(5)]).toEqual(['compacted', undefined])
     expect([held.firstIndex, held.term(5), terms(held)]).toEqual([6, 5, [6]])
-    expect(() => held.compact(7)).toThrow(BrokenPromise)
+    expect(() => held.compact(7)).toThrow(AssertionError)
   })
 
   test('makes newer snapshots only, and keeps its entries', () => {
@@ -73,7 +73,7 @@ describe('a storage in memory', () => {
     expect(made).toEqual({ index: 5, term: 5, confState: VOTERS, data: 'five' })
     expect(held.createSnapshot(5, undefined, 'again')).toBe('snapshot-out-of-date')
     expect(held.createSnapshot(6, undefined, 'six')).toMatchObject({ confState: VOTERS })
-    expect(() => held.createSnapshot(7, undefined, '')).toThrow(BrokenPromise)
+    expect(() => held.createSnapshot(7, undefined, '')).toThrow(AssertionError)
     expect(terms(held)).toEqual([4, 5, 6])
   })
 

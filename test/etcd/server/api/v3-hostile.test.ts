@@ -23,14 +23,14 @@ test('no request of any shape ends a member or the run', () => {
           method: 'POST',
           path: `/v3${path}`,
           headers: [],
-          body: body,
+          body,
         })
         run.runUntil(run.now + ms(10))
       }
       run.runUntil(run.now + seconds(10))
 
       // A transaction may do what ends real members, too.
-      const panics = [...run.chronicle.of(new Set(['journal.line']))].flatMap(({ event }) =>
+      const panics = [...run.trace.of(new Set(['journal.line']))].flatMap(({ event }) =>
         event.kind === 'journal.line' && event.text.startsWith('panic: ') ? [event.text] : [],
       )
       const known = /^panic: (?:unexpected error during txn|runtime error: invalid memory)/

@@ -163,7 +163,7 @@ test.each([
 /** Measured: without a further flag it wants to warn, and dies of that. */
 test('checkpoints that no restart keeps end etcd 3.4.23 before it begins', () => {
   const run = startMembers(1, ['--experimental-enable-lease-checkpoint'])
-  const said = [...run.chronicle.of(new Set(['journal.line']))].flatMap(({ event }) =>
+  const said = [...run.trace.of(new Set(['journal.line']))].flatMap(({ event }) =>
     event.kind === 'journal.line' ? [event.text] : [],
   )
 

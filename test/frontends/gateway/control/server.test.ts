@@ -70,7 +70,7 @@ describe('who may ask', () => {
     expect(JSON.parse(answer.body)).toMatchObject({
       issues: [{ code: expect.stringMatching(/^CONTROL_FOREIGN/) }],
     })
-    expect(control.gateway.session.run.interventions).toEqual([])
+    expect(control.gateway.session.run.actions).toEqual([])
   })
 
   test('a browser that asks first is refused as well', async () => {
@@ -184,7 +184,7 @@ describe('a body', () => {
     socket.write('POST /_sim/faults HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n{')
 
     expect(await text(socket)).toContain('HTTP/1.1 408')
-    expect(control.gateway.session.run.interventions).toEqual([])
+    expect(control.gateway.session.run.actions).toEqual([])
   })
 })
 

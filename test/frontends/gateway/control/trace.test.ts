@@ -29,7 +29,7 @@ const linesOf = async ({ url }: Opened, query: string): Promise<readonly string[
 test('the trace has the lines that `etcdsim trace` prints', async () => {
   const control = await start()
 
-  const all = [...control.gateway.session.run.chronicle].map(formatEvent)
+  const all = [...control.gateway.session.run.trace].map(formatEvent)
 
   expect(await linesOf(control, '')).toEqual(all)
   expect(await linesOf(control, '?from=5')).toEqual(all.slice(4))
@@ -56,7 +56,7 @@ test('events that are not kept any more are said, and the rest is told', async (
 
   const lines = await linesOf(control, '?from=2')
 
-  const { length } = session.run.chronicle
+  const { length } = session.run.trace
   const kept = JSON.parse(lines[1] ?? '').seq as number
   expect(JSON.parse(lines[0] ?? '')).toEqual({ kind: 'dropped', from: 2, to: kept - 1 })
   expect(lines.length).toBe(length - kept + 2)
@@ -65,7 +65,7 @@ test('events that are not kept any more are said, and the rest is told', async (
 
 test('whoever follows is told what comes, until the world is reset', async () => {
   const control = await start()
-  const { length } = control.gateway.session.run.chronicle
+  const { length } = control.gateway.session.run.trace
   const query = `?from=${length + 1}&follow&only=action.applied`
   const { body } = await fetch(`${control.url}/_sim/trace${query}`)
   const lines = createInterface(Readable.from(body ?? []))[Symbol.asyncIterator]()

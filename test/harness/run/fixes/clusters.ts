@@ -66,7 +66,7 @@ export const founded = (...numbers: readonly number[]): readonly At[] =>
 
 /** Name, machines and what came of the cure, a line for each trouble. */
 export function told(world: Scenario): readonly string[] {
-  const troubles = runScenario(world).tryCures()
+  const troubles = runScenario(world).verifyFixes()
   return troubles.map(({ name, machines, tried }) => {
     return `${name} ${machines.join('+')}: ${tried?.replace(/ after .*/, '') ?? 'not tried'}`
   })

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { runScenario, type ScenarioInput, scenario, walkRun } from '../../../../src/index.ts'
+import { runScenario, type ScenarioInput, scenario, renderWalkthrough } from '../../../../src/index.ts'
 
 // Troubles of CoreOS machines that people reported in public from 2014 to 2017: each is one change to a
 // cloud-config that works.
@@ -65,7 +65,7 @@ function worldOf(document: string, edit: Edit, { count, machine, ...more }: Worl
 /** Name, machines and what came of the cure, a line for each trouble. */
 const told = (world: ReturnType<typeof worldOf>): readonly string[] =>
   runScenario(world)
-    .tryCures()
+    .verifyFixes()
     .map(({ name, machines, tried }) => {
       return `${name} ${machines.join('+')}: ${tried?.replace(/ after .*/, '') ?? 'not tried'}`
     })
@@ -308,7 +308,7 @@ test('documents that work have no diagnosis, and --explain says so on one screen
   const run = runScenario(worldOf(OF_2015, asItIs))
 
   expect(run.verdict.kind).toBe('passed')
-  expect(walkRun(run, { explain: true }).slice(1, 4)).toEqual([
+  expect(renderWalkthrough(run, { explain: true }).slice(1, 4)).toEqual([
     '',
     ' well         Nobody has a trouble. Without --explain the whole run is drawn.',
     ' checks       ✓ all 15 checks hold',

@@ -13,7 +13,7 @@ test('a founder with a wrong list joins the others, who keep what clients have w
     [0, start(3, [1, 2, 3], { ETCD_INITIAL_CLUSTER: typo })],
     [10, etcdctl('put /colour green')],
   ])
-  const [trouble, ...others] = runScenario(world).tryCures()
+  const [trouble, ...others] = runScenario(world).verifyFixes()
 
   expect(others).toEqual([])
   expect(trouble?.sentence).toMatch(
@@ -29,7 +29,7 @@ test('a founder with a wrong list joins the others, who keep what clients have w
 test('a member that is down is started again, though another one has never come', () => {
   const stray = etcdctl('member add m4 --peer-urls=http://10.10.10.44:2380')
   const world = bareWorld(3, [...THREE, [10, stray], [15, { crash: 'm2' }]])
-  const [trouble] = runScenario(world).tryCures()
+  const [trouble] = runScenario(world).verifyFixes()
 
   expect(trouble?.remedy).toMatch(/^Bring m2 back/)
   expect(trouble?.tried).toMatch(WORKS)
@@ -43,7 +43,7 @@ const LOST: readonly At[] = [
 ]
 
 test('who lost its disk is told to empty what a start in vain has left there', () => {
-  const [trouble] = runScenario(bareWorld(3, LOST)).tryCures()
+  const [trouble] = runScenario(bareWorld(3, LOST)).verifyFixes()
 
   expect(trouble?.name).toBe('lost-disk')
   expect(trouble?.remedy).toMatch(/empty its data directory \(m3.etcd\)/)
@@ -58,5 +58,5 @@ test('a cure that was left half done has one cause, which comes before its effec
   ])
 
   expect(told(world)).toEqual([`removed-member m3: ${WORKS}`])
-  expect(runScenario(world).tryCures()[0]?.follows).toEqual(['the etcd of m3 ended at 24.1 s'])
+  expect(runScenario(world).verifyFixes()[0]?.follows).toEqual(['the etcd of m3 ended at 24.1 s'])
 })

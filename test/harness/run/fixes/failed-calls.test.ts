@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { runScenario, walkRun } from '../../../../src/index.ts'
+import { runScenario, renderWalkthrough } from '../../../../src/index.ts'
 import { type At, bareWorld, founded, start, told, WORKS } from './clusters.ts'
 
 const etcdctl = (run: string, via = 'm1', more = {}) => ({ etcdctl: { run, via, ...more } })
@@ -25,7 +25,7 @@ test.each<readonly [string, string, readonly At[]]>([
 test('a slow disk from which nobody suffers any more is told as it is, and not as over', () => {
   const steps = [SLOW, [12, etcdctl('put /a 1', 'm1', { timeout: '2s' })]] as const
   const later: At = [25, etcdctl('put /a 2', 'm2')]
-  const [trouble, ...others] = runScenario(bareWorld(3, [...THREE, ...steps, later])).tryCures()
+  const [trouble, ...others] = runScenario(bareWorld(3, [...THREE, ...steps, later])).verifyFixes()
 
   expect(others).toEqual([])
   expect(trouble?.until).not.toBeNull()
@@ -39,7 +39,7 @@ test('a slow disk is still the cause when it has ended by itself', () => {
     ...story.map(([second, done]) => ({ at: `${second}s`, do: done })),
     { at: '10s', do: SLOW[1], lasts: '10s' },
   ]
-  const [trouble] = runScenario(bareWorld(3, story, { ends: '30s', steps })).tryCures()
+  const [trouble] = runScenario(bareWorld(3, story, { ends: '30s', steps })).verifyFixes()
 
   expect(trouble?.name).toBe('slow-disk')
   expect(trouble?.sentence).toMatch(/By 20 s it was over\.$/)
@@ -47,7 +47,7 @@ test('a slow disk is still the cause when it has ended by itself', () => {
 
 test('an expectation that fails without a known cause is not called well', () => {
   const world = bareWorld(1, [ONE], { expect: [{ at: '5s', leader: 'none' }] })
-  const text = walkRun(runScenario(world), { explain: true }).join('\n')
+  const text = renderWalkthrough(runScenario(world), { explain: true }).join('\n')
 
   expect(text).toMatch(/ failed {7}Expected \{ at: 5s, leader: none \}, but m1 leader/)
   expect(text).toMatch(/ cause {8}etcdsim knows none\./)
@@ -60,7 +60,7 @@ test('a database that is full of keys as they are now needs a larger quota', () 
     return [5 + place, etcdctl(`put /k${place}`, 'm1', { input })]
   })
   const full: At = [0, start(1, [1], { ETCD_QUOTA_BACKEND_BYTES: '60000' })]
-  const [trouble] = runScenario(bareWorld(1, [full, ...writes])).tryCures()
+  const [trouble] = runScenario(bareWorld(1, [full, ...writes])).verifyFixes()
 
   expect(trouble?.sentence).toMatch(/with the keys as they are now/)
   expect(trouble?.remedy).toMatch(/^Start every member with a larger quota/)
@@ -69,7 +69,7 @@ test('a database that is full of keys as they are now needs a larger quota', () 
 
 test('a compaction to a revision that has not come is told as such', () => {
   const steps: readonly At[] = [ONE, [5, etcdctl('put /a 1')], [6, etcdctl('compaction 14')]]
-  const [trouble] = runScenario(bareWorld(1, steps)).tryCures()
+  const [trouble] = runScenario(bareWorld(1, steps)).verifyFixes()
 
   expect(trouble?.sentence).toMatch(/before revision 14, and there have been fewer changes yet/)
   expect(trouble?.remedy).toMatch(/^Name a revision that is there/)

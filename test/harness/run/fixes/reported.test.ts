@@ -321,7 +321,7 @@ describe('reported in public', () => {
     const steps: readonly At[] = [
       [0, start(1, [1], { ETCD_ELECTION_TIMEOUT: '60000' }, ['--unheard-of=1'])],
     ]
-    const [trouble] = runScenario(bareWorld(1, steps)).tryCures()
+    const [trouble] = runScenario(bareWorld(1, steps)).verifyFixes()
 
     expect(trouble?.remedy).toMatch(/^Not enough by itself: /)
     expect(trouble?.tried).toMatch(/^tried in vain/)

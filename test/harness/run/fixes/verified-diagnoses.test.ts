@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { runScenario, walkRun } from '../../../../src/index.ts'
+import { runScenario, renderWalkthrough } from '../../../../src/index.ts'
 import { type At, bareWorld, EXISTING, founded, peerUrl, start, told, WORKS } from './clusters.ts'
 
 const write = (via = 'm1') => ({ put: { key: '/a', value: '1', via } })
@@ -236,7 +236,7 @@ test('refused settings are put into words, and mended', () => {
 test('without a story, --explain tells the trouble alone, on one screen', () => {
   const steps: readonly At[] = [...THREE, [9, add('m4')], [10, start(4, [1, 2, 3, 4])]]
   const run = runScenario(bareWorld(4, steps))
-  const lines = walkRun(run, { explain: true, next: ['etcdsim run a.yaml'] })
+  const lines = renderWalkthrough(run, { explain: true, next: ['etcdsim run a.yaml'] })
 
   expect(`\n${lines.join('\n')}\n`).toMatchInlineSnapshot(`
     "

@@ -1,18 +1,18 @@
 import { expect, test } from 'vitest'
 import { Replay } from '../../../../src/harness/run/replay.ts'
-import { filmRun } from '../../../../src/harness/run/view/film.ts'
+import { playbackRun } from '../../../../src/harness/run/view/film.ts'
 import { loadScenario, Simulation } from '../../../../src/node.ts'
 
 const UNCHANGED = { changedAt: null, pauses: [], answers: [] }
 
-function filmOfStory(name: string) {
+function playbackOfStory(name: string) {
   const simulation = Simulation.start(loadScenario(`scenarios/${name}.yaml`))
   simulation.runUntil(simulation.scenario.endsAt)
-  return filmRun(simulation, UNCHANGED)
+  return playbackRun(simulation, UNCHANGED)
 }
 
 test('every step of a story has pictures, one after the other', () => {
-  const { stops, pictures } = filmOfStory('new-cluster')
+  const { stops, pictures } = playbackOfStory('new-cluster')
 
   expect(stops.map(({ step }) => step)).toEqual([1, 2, 3, 4, 5, 6, 7])
   expect(stops[0]?.first).toBe(0)
@@ -23,7 +23,7 @@ test('every step of a story has pictures, one after the other', () => {
 })
 
 test('the fourth step ends with the list answering m2', () => {
-  const { stops, pictures } = filmOfStory('new-cluster')
+  const { stops, pictures } = playbackOfStory('new-cluster')
   const picture = pictures[stops[3]?.last ?? 0]
 
   expect(picture?.talk).toMatchObject({
@@ -50,7 +50,7 @@ const MARKS: ReadonlyMap<string, string> = new Map([
 test.each(['new-cluster', 'vote-lost-on-restart', 'reboot-leader'])(
   'machines are drawn as the engine knows them: %s',
   (name) => {
-    const { pictures } = filmOfStory(name)
+    const { pictures } = playbackOfStory(name)
     const replay = new Replay(loadScenario(`scenarios/${name}.yaml`))
     const drawn: string[] = []
     const known: string[] = []
@@ -74,7 +74,7 @@ test.each(['new-cluster', 'vote-lost-on-restart', 'reboot-leader'])(
 )
 
 test('a broken rule names its machines and what led to it', () => {
-  const [first] = filmOfStory('vote-lost-on-restart').breaches
+  const [first] = playbackOfStory('vote-lost-on-restart').violations
 
   expect(first).toMatchObject({ short: 'two leaders in term 1', machines: ['m2', 'm3'] })
   expect(first?.causes.slice(-2).map(({ say }) => say)).toEqual([
@@ -84,7 +84,7 @@ test('a broken rule names its machines and what led to it', () => {
 })
 
 test('clients say what they hold: once two have the same lock', () => {
-  const { pictures } = filmOfStory('two-election-winners')
+  const { pictures } = playbackOfStory('two-election-winners')
 
   const words = pictures.map(({ actors }) => `${actors.A?.word}, ${actors.B?.word}`)
   expect([...new Set(words.slice(words.indexOf('has the lock, wants the lock')))]).toEqual([

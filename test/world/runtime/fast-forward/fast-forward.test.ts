@@ -4,15 +4,15 @@ import { IDLE_34 } from '../../../../scripts/bench/idle-34.ts'
 import { hours, minutes, ms, seconds } from '../../../../src/base/time.ts'
 import { compile } from '../../../../src/harness/run/compile.ts'
 import { scenario } from '../../../../src/harness/scenario/build.ts'
-import type { Intervention } from '../../../../src/world/runtime/action.ts'
-import type { Blueprint } from '../../../../src/world/runtime/config.ts'
+import type { Action } from '../../../../src/world/runtime/action.ts'
+import type { WorldConfig } from '../../../../src/world/runtime/config.ts'
 import { World } from '../../../../src/world/runtime/world.ts'
-import { Chronicle } from '../../../../src/world/trace/trace-store.ts'
+import { TraceStore } from '../../../../src/world/trace/trace-store.ts'
 import { TOKEN, USER_DATA } from '../../../support/seed-document.ts'
 
 const MACHINES = ['m1', 'm2', 'm3'] as const
 
-const idle04 = (seed: string): Blueprint =>
+const idle04 = (seed: string): WorldConfig =>
   compile(
     scenario({
       title: 'Three machines, and then nothing',
@@ -32,29 +32,29 @@ const idle04 = (seed: string): Blueprint =>
 
 /** What a run has told by its moments, and how many events it really handled. */
 function live(
-  blueprint: Blueprint,
+  worldConfig: WorldConfig,
   steps: readonly Step[],
   moments: readonly number[],
   isComplete: boolean,
 ) {
-  const chronicle = new Chronicle()
-  const world = World.create(blueprint, chronicle)
+  const trace = new TraceStore()
+  const world = World.create(worldConfig, trace)
   for (const { at, does } of steps) world.plan(at, does)
   const seen = moments.map((at) => {
     const end = world.runUntil(at, { isComplete })
     return { end, print: world.fingerprint, members: world.members() }
   })
-  return JSON.stringify({ seen, told: [...chronicle] })
+  return JSON.stringify({ seen, told: [...trace] })
 }
 
 interface Step {
   readonly at: number
-  readonly does: Intervention
+  readonly does: Action
 }
 
 const machine = fc.constantFrom(...MACHINES)
 const pair = fc.record({ from: machine, to: machine })
-const blow: fc.Arbitrary<Intervention> = fc.oneof(
+const blow: fc.Arbitrary<Action> = fc.oneof(
   pair.map((link) => ({ kind: 'cut', ...link }) as const),
   pair.map((link) => ({ kind: 'slow', ...link, byUs: ms(20) }) as const),
   pair.map((link) => ({ kind: 'lose', ...link, perMillion: 50_000 }) as const),
@@ -72,7 +72,7 @@ const steps = fc.array(
 )
 
 /** Writes a key that ends by itself. */
-const putFor = (ttl: number, member: string): Intervention => ({
+const putFor = (ttl: number, member: string): Action => ({
   kind: 'request',
   id: 'put',
   via: 'm1',
@@ -87,18 +87,18 @@ const putFor = (ttl: number, member: string): Intervention => ({
 test.each([
   // A dead member of 0.4 is removed after half an hour.
   ['0.4', '10.10.10.1:4001', idle04, minutes(33)],
-  ['3.4', '10.0.0.1:2379', (seed: string): Blueprint => ({ ...IDLE_34, seed }), minutes(17)],
+  ['3.4', '10.0.0.1:2379', (seed: string): WorldConfig => ({ ...IDLE_34, seed }), minutes(17)],
 ] as const)(
   'whoever leaps over quiet times of %s sees what others live through',
-  (_, member, blueprintOf, last) => {
+  (_, member, toWorldConfig, last) => {
     const ttls = fc.integer({ min: 60, max: 1800 })
     fc.assert(
       fc.property(fc.nat().map(String), steps, ttls, (seed, blows, ttl) => {
         const story = [...blows, { at: minutes(4), does: putFor(ttl, member) }]
         const moments = [minutes(11) + 123_457, last + 1]
-        const leapt = live(blueprintOf(seed), story, moments, false)
+        const leapt = live(toWorldConfig(seed), story, moments, false)
         // Not `toBe`: to show where two whole histories differ would take minutes.
-        expect(leapt === live(blueprintOf(seed), story, moments, true)).toBe(true)
+        expect(leapt === live(toWorldConfig(seed), story, moments, true)).toBe(true)
       }),
       { numRuns: 2 },
     )
@@ -117,7 +117,7 @@ test('a packet that is sent again and again is given up after its last try, leap
 })
 
 test('a lock is held for an hour, leapt over or not', () => {
-  const lock: Intervention = {
+  const lock: Action = {
     kind: 'etcdctl',
     id: 'lock',
     args: ['lock', 'a', '--ttl', '60'],
@@ -137,12 +137,12 @@ test('a lock is held for an hour, leapt over or not', () => {
 test.each([
   ['0.4', idle04('1')],
   ['3.4', IDLE_34],
-] as const)('quiet hours of %s are leapt over, not lived through', (_, blueprint) => {
+] as const)('quiet hours of %s are leapt over, not lived through', (_, worldConfig) => {
   let packets = 0
   const packet = () => {
     packets += 1
   }
-  const world = World.create(blueprint, { emit() {}, routine() {}, packet })
+  const world = World.create(worldConfig, { emit() {}, routine() {}, packet })
   world.runUntil(minutes(10))
   packets = 0
   world.runUntil(hours(5))

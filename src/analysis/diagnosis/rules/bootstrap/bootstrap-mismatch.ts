@@ -1,6 +1,6 @@
-import { sayNames } from '../../../../base/text/name-list.ts'
+import { formatNameList } from '../../../../base/text/name-list.ts'
 import type { RunFacts, Start } from '../../facts/facts.ts'
-import { hostOf, isLoopback, mainLineage, placeOf, urlsIn } from '../../facts/members.ts'
+import { hostOf, isLoopback, mainClusterId, placeOf, urlsIn } from '../../facts/members.ts'
 import { foundTogether } from '../../fixes/fix.ts'
 import { joinFormed } from '../../fixes/sequential-join.ts'
 import { isOneOf } from '../../one-of.ts'
@@ -31,12 +31,12 @@ export const bootstrapMismatch: DiagnosisRule = {
       const all = founders.filter(
         (one) => one === first || (isNamedBy(one, first) && isNamedBy(first, one)),
       )
-      const lineages = [...new Set(all.map(({ lineage }) => lineage))]
-      const groups = lineages
-        .map((lineage) => all.filter((one) => one.lineage === lineage))
+      const clusterIds = [...new Set(all.map(({ clusterId }) => clusterId))]
+      const groups = clusterIds
+        .map((clusterId) => all.filter((one) => one.clusterId === clusterId))
         .sort((a, b) => b.length - a.length)
       const [most, least] = [groups[0]?.[0], groups.at(-1)?.[0]]
-      if (lineages.length < 2 || most === undefined || least === undefined) return []
+      if (clusterIds.length < 2 || most === undefined || least === undefined) return []
       for (const one of all) reported.add(one)
       return [disagreement(facts, symptoms, { all, most, least })]
     })
@@ -52,8 +52,8 @@ interface Founders {
 
 function disagreement(facts: RunFacts, symptoms: readonly Symptom[], founders: Founders): Finding {
   const { all, most, least } = founders
-  const names = sayNames(all.map(({ machine }) => machine))
-  const lineages = new Set(all.map(({ lineage }) => lineage))
+  const names = formatNameList(all.map(({ machine }) => machine))
+  const clusterIds = new Set(all.map(({ clusterId }) => clusterId))
   return {
     name: 'bootstrap-mismatch',
     machine: least.machine,
@@ -63,15 +63,15 @@ function disagreement(facts: RunFacts, symptoms: readonly Symptom[], founders: F
     sentence:
       most.config.cluster === least.config.cluster
         ? `${names} were started with the same members and different --initial-cluster-token: their clusters have different ids, and each drops what the other sends.`
-        : `${names} were started with different lists, so that they have founded ${lineages.size} clusters in place of one: --initial-cluster ${formatDifference(founders)}.`,
+        : `${names} were started with different lists, so that they have founded ${clusterIds.size} clusters in place of one: --initial-cluster ${formatDifference(founders)}.`,
     ...uniting(facts, all),
-    remedyParams: all.map(({ lineage }) => lineage),
+    remedyParams: all.map(({ clusterId }) => clusterId),
     explains: symptoms.filter(
       (one) =>
         // A call that is refused has a reason of its own.
         (all.some(({ machine }) => machine === one.machine) &&
           !isOneOf(one.kind, 'refused', 'rejected', 'unanswered')) ||
-        ('lineage' in one && lineages.has(one.lineage)),
+        ('clusterId' in one && clusterIds.has(one.clusterId)),
     ),
     isProven: true,
   }
@@ -79,9 +79,9 @@ function disagreement(facts: RunFacts, symptoms: readonly Symptom[], founders: F
 
 /** Where some of them are a cluster already, it has keys: then the others join it. */
 function uniting(facts: RunFacts, all: readonly Start[]): Pick<Finding, 'remedy' | 'fixes'> {
-  const main = mainLineage(facts)
-  const formed = all.filter(({ lineage }) => lineage === main)
-  const apart = all.filter(({ lineage }) => lineage !== main)
+  const main = mainClusterId(facts)
+  const formed = all.filter(({ clusterId }) => clusterId === main)
+  const apart = all.filter(({ clusterId }) => clusterId !== main)
   if (formed.length > 0 && apart.length > 0) return joinFormed(facts, main, apart)
   const { list, fix } = foundTogether(facts, all)
   return {
@@ -96,7 +96,7 @@ function formatDifference({ all, most, least }: Founders): string {
   const only = (own: readonly string[] = [], others: readonly string[] = []): string =>
     own.filter((pair) => !others.includes(pair)).join(' and ')
   const ownersOf = ({ config }: Start): string =>
-    sayNames(all.filter((one) => one.config.cluster === config.cluster).map((one) => one.machine))
+    formatNameList(all.filter((one) => one.config.cluster === config.cluster).map((one) => one.machine))
   const sides = [
     { owners: ownersOf(most), pairs: only(here, there) },
     { owners: ownersOf(least), pairs: only(there, here) },

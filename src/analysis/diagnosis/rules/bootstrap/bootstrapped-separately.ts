@@ -1,5 +1,5 @@
 import type { Start } from '../../facts/facts.ts'
-import { mainLineage, membersOf, urlsIn } from '../../facts/members.ts'
+import { mainClusterId, membersOf, urlsIn } from '../../facts/members.ts'
 import { quorumOf } from '../../facts/quorum.ts'
 import { isListed, joinInTurn } from '../../fixes/sequential-join.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
@@ -8,7 +8,7 @@ import type { DiagnosisRule, Finding } from '../../rule.ts'
 export const bootstrappedSeparately: DiagnosisRule = {
   names: ['bootstrapped-separately'],
   detect(facts, symptoms) {
-    const main = mainLineage(facts)
+    const main = mainClusterId(facts)
     const urls = membersOf(facts, main).map(({ url }) => url)
     const unbegun = quorumOf(facts, main).missing.flatMap(({ why, machine = '' }) =>
       why === 'not-begun' ? [machine] : [],
@@ -17,8 +17,8 @@ export const bootstrappedSeparately: DiagnosisRule = {
       founded &&
       urlsIn(config.cluster).some((url) => urls.includes(url) && !config.peerUrls.includes(url))
     const apart = facts.starts.filter((start) => {
-      const { config, lineage } = start
-      if (lineage === '' || lineage === main || config.discovery !== '') return false
+      const { config, clusterId } = start
+      if (clusterId === '' || clusterId === main || config.discovery !== '') return false
       // Who was to found that cluster with the others was to join nobody.
       if (unbegun.includes(start.machine)) return false
       // Its own list names members of a cluster that was there already, or that cluster's list names it.
@@ -26,7 +26,7 @@ export const bootstrappedSeparately: DiagnosisRule = {
     })
     const joining = joinInTurn(facts, main, apart)
     return apart.map((start, place): Finding => {
-      const { machine, config, lineage, at, seq } = start
+      const { machine, config, clusterId, at, seq } = start
       return {
         name: 'bootstrapped-separately',
         machine,
@@ -38,7 +38,7 @@ export const bootstrappedSeparately: DiagnosisRule = {
         remedyParams: [config.dataDir],
         remedy: `Stop ${machine}, empty its data directory (${config.dataDir}), and start it with --initial-cluster-state=existing. The flag alone changes nothing: the disk counts.`,
         explains: symptoms.filter(
-          (one) => one.machine === machine || ('lineage' in one && one.lineage === lineage),
+          (one) => one.machine === machine || ('clusterId' in one && one.clusterId === clusterId),
         ),
         fixes: [{ kind: 'now', moves: joining[place] ?? [] }],
       }

@@ -1,4 +1,4 @@
-import { sayNames } from '../../../../base/text/name-list.ts'
+import { formatNameList } from '../../../../base/text/name-list.ts'
 import { inTurn, startAgain } from '../../fixes/fix.ts'
 import type { DiagnosisRule } from '../../rule.ts'
 import { endings, on } from '../../symptom.ts'
@@ -25,7 +25,7 @@ export const noBootstrapMember: DiagnosisRule = {
         also: machines,
         at: first.start.at,
         seq: first.start.seq,
-        sentence: `${sayNames(machines)} ${machines.length === 1 ? 'was' : 'were all'} started with --initial-cluster-state=existing, and ${isLost ? 'everybody who was in the cluster has lost their disk: nobody is left to join' : 'there is no cluster yet that could be joined'}.`,
+        sentence: `${formatNameList(machines)} ${machines.length === 1 ? 'was' : 'were all'} started with --initial-cluster-state=existing, and ${isLost ? 'everybody who was in the cluster has lost their disk: nobody is left to join' : 'there is no cluster yet that could be joined'}.`,
         mentionsBackup: isLost,
         remedy: isLost
           ? 'Begin again: start all with --initial-cluster-state=new, and write the keys back from a backup.'

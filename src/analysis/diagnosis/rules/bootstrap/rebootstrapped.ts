@@ -1,4 +1,4 @@
-import { sayNames } from '../../../../base/text/name-list.ts'
+import { formatNameList } from '../../../../base/text/name-list.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { membersOf } from '../../facts/members.ts'
 import { type FoundedAgain, foundedAgain } from '../../facts/rebootstrap.ts'
@@ -13,9 +13,9 @@ export const rebootstrapped: DiagnosisRule = {
   names: ['rebootstrapped'],
   detect(facts, symptoms) {
     const all = foundedAgain(facts).toSorted((a, b) => (a.start.machine < b.start.machine ? -1 : 1))
-    const lineages = new Set(all.map(({ start }) => start.lineage))
-    return [...lineages].flatMap((lineage) => {
-      const own = all.filter(({ start }) => start.lineage === lineage)
+    const clusterIds = new Set(all.map(({ start }) => start.clusterId))
+    return [...clusterIds].flatMap((clusterId) => {
+      const own = all.filter(({ start }) => start.clusterId === clusterId)
       return own[0] === undefined ? [] : [findingOf(facts, symptoms, own[0], own)]
     })
   },
@@ -27,15 +27,15 @@ function findingOf(
   { start, disk, witness }: FoundedAgain,
   all: readonly FoundedAgain[],
 ): Finding {
-  const { machine, at, seq, lineage, id } = start
+  const { machine, at, seq, clusterId, id } = start
   const machines = [...new Set(all.map((one) => one.start.machine))]
   const isOne = machines.length === 1
   const common = { name: 'rebootstrapped', machine, also: machines, at, seq }
   const explains = symptoms.filter(
     (one) => one.kind === 'violated' || machines.includes(one.machine),
   )
-  const members = membersOf(facts, lineage)
-  const lost = `${sayNames(machines)} lost ${isOne ? 'its disk' : 'their disks'} at ${formatTime(disk.at)}`
+  const members = membersOf(facts, clusterId)
+  const lost = `${formatNameList(machines)} lost ${isOne ? 'its disk' : 'their disks'} at ${formatTime(disk.at)}`
   if (members.length === 1 && members[0]?.id === id) {
     return {
       ...common,
@@ -50,7 +50,7 @@ function findingOf(
     symptoms.some(({ kind }) => kind === 'violated') || machines.length * 2 > members.length
   if (isTorn && witness !== undefined) {
     const running = facts.starts.filter(
-      (one) => one.lineage === lineage && one.end === null && one !== witness,
+      (one) => one.clusterId === clusterId && one.end === null && one !== witness,
     )
     const { remedy, fixes } = beginWithOne(facts, witness, running)
     return {
@@ -69,6 +69,6 @@ function findingOf(
     remedyParams: [isListed, start.config.dataDir],
     remedy: `A member without its disk is a new member: ${isListed ? `"member remove" ${machine}, "member add" it again,` : `"member add" ${machine},`} empty its data directory (${start.config.dataDir}), and start it with --initial-cluster-state=existing.`,
     explains,
-    fixes: [rejoinEmpty(facts, lineage, start, isListed ? 'as-itself' : 'not-at-all')],
+    fixes: [rejoinEmpty(facts, clusterId, start, isListed ? 'as-itself' : 'not-at-all')],
   }
 }

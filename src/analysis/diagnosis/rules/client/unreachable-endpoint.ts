@@ -1,5 +1,5 @@
 import { ownerOf, placeOf, portOf, runningOn } from '../../facts/members.ts'
-import { barredPlace } from '../../facts/reachability.ts'
+import { blockedPlace } from '../../facts/reachability.ts'
 import { OPEN_FIREWALLS } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
@@ -10,15 +10,15 @@ export const unreachableEndpoint: DiagnosisRule = {
     symptoms.flatMap((symptom): readonly Finding[] => {
       if (symptom.kind !== 'refused' || symptom.asked.status !== null) return []
       const { machine, asked, at, seq } = symptom
-      const place = barredPlace(facts, asked) ?? placeOf(asked.url)
-      const barred = facts.barred.get(asked.via)?.get(place)
+      const place = blockedPlace(facts, asked) ?? placeOf(asked.url)
+      const blocked = facts.blocked.get(asked.via)?.get(place)
       const owner = ownerOf(facts, place) ?? machine
       const start = runningOn(facts, machine)
       const isForClients = start?.config.clientListen.some((one) => portOf(one) === portOf(place))
       // What keeps members from each other is told of them, not of whoever looks into it.
-      if (barred !== undefined && isForClients !== true) return []
+      if (blocked !== undefined && isForClients !== true) return []
       const common = { machine, at, seq, explains: [symptom], isProven: true }
-      if (barred?.why === 'firewall') {
+      if (blocked?.why === 'firewall') {
         return [
           {
             ...common,
@@ -30,7 +30,7 @@ export const unreachableEndpoint: DiagnosisRule = {
           },
         ]
       }
-      if (barred !== undefined) {
+      if (blocked !== undefined) {
         return [
           {
             ...common,

@@ -1,4 +1,4 @@
-import { saySpan } from '../../../../base/text/format-time.ts'
+import { formatElapsed } from '../../../../base/text/format-time.ts'
 import { seconds } from '../../../../base/time.ts'
 import type { DiagnosisRule } from '../../rule.ts'
 import { isRunning } from '../../symptom.ts'
@@ -21,7 +21,7 @@ export const wrongClock: DiagnosisRule = {
         machine,
         at,
         seq,
-        sentence: `The clock of ${machine} has been ${saySpan(Math.abs(byUs))} ${byUs > 0 ? 'ahead' : 'behind'} since ${formatTime(at)}, and the leader's clock says when a key's time is over.`,
+        sentence: `The clock of ${machine} has been ${formatElapsed(Math.abs(byUs))} ${byUs > 0 ? 'ahead' : 'behind'} since ${formatTime(at)}, and the leader's clock says when a key's time is over.`,
         remedy: `Let all machines ask one time server ("timedatectl set-ntp true"), and write the keys again.`,
         explains: early,
         fixes: [],

@@ -1,4 +1,4 @@
-import { saySpan } from '../../../../base/text/format-time.ts'
+import { formatElapsed } from '../../../../base/text/format-time.ts'
 import { inTurn, startAgain } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
@@ -9,7 +9,7 @@ export const electionTooSoon: DiagnosisRule = {
     symptoms.flatMap((symptom): readonly Finding[] => {
       if (symptom.kind !== 'unsteady') return []
       const members = facts.starts.filter(
-        ({ lineage, end }) => lineage === symptom.lineage && end === null,
+        ({ clusterId, end }) => clusterId === symptom.clusterId && end === null,
       )
       const start = members.find(({ config }) => config.electionUs < 3 * config.heartbeatUs)
       if (start === undefined) return []
@@ -22,7 +22,7 @@ export const electionTooSoon: DiagnosisRule = {
           machine: start.machine,
           at: start.at,
           seq: start.seq,
-          sentence: `A leader that is not heard for ${saySpan(electionUs)} is given up, and its heartbeats come every ${saySpan(heartbeatUs)} only.`,
+          sentence: `A leader that is not heard for ${formatElapsed(electionUs)} is given up, and its heartbeats come every ${formatElapsed(heartbeatUs)} only.`,
           remedyParams: [value],
           problemKey: `${heartbeatUs} ${electionUs}`,
           remedy: `Write ${flag}: ${value} on every machine: ten heartbeats.`,

@@ -1,4 +1,4 @@
-import { sayNames } from '../../../../base/text/name-list.ts'
+import { formatNameList } from '../../../../base/text/name-list.ts'
 import type { Start } from '../../facts/facts.ts'
 import { tokenOf } from '../../facts/separate-cluster.ts'
 import { inTurn } from '../../fixes/fix.ts'
@@ -11,19 +11,19 @@ export const secondCluster: DiagnosisRule = {
   detect: (facts, symptoms) =>
     symptoms.flatMap((symptom): readonly Finding[] => {
       if (symptom.kind !== 'apart' || facts.edition !== '0.4') return []
-      const { machine, config, lineage, at, seq } = symptom.start
+      const { machine, config, clusterId, at, seq } = symptom.start
       const running = facts.starts.filter(({ end }) => end === null)
       const first = running.find(
         (one) =>
           one.founded &&
-          one.lineage !== lineage &&
+          one.clusterId !== clusterId &&
           one.config.discovery !== '' &&
           tokenOf(one.config.discovery) === tokenOf(config.discovery),
       )
       if (first === undefined) return []
-      const sideOf = (own: string): readonly Start[] => running.filter((one) => one.lineage === own)
-      const [old, young] = [sideOf(first.lineage), sideOf(lineage)]
-      const [them, us] = [old, young].map((side) => sayNames(side.map((one) => one.machine)))
+      const sideOf = (own: string): readonly Start[] => running.filter((one) => one.clusterId === own)
+      const [old, young] = [sideOf(first.clusterId), sideOf(clusterId)]
+      const [them, us] = [old, young].map((side) => formatNameList(side.map((one) => one.machine)))
       const bugs = [...new Set([...facts.bugs, ...facts.planted])]
       const why = bugs.length === 0 ? '' : ` The planted bug lets it do so: ${bugs.join(', ')}.`
       const all = young.map((one) => one.machine)

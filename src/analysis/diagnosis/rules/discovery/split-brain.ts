@@ -1,6 +1,6 @@
 import type { Recorded } from '../../../../world/trace/event.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { involvedMachines, lastOn, mainLineage } from '../../facts/members.ts'
+import { involvedMachines, lastOn, mainClusterId } from '../../facts/members.ts'
 import { type Fix, rebuildWith, rejoinEmpty, userDataChange } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
@@ -9,7 +9,7 @@ import { bootSymptoms, type Symptom } from '../../symptom.ts'
 interface Beginning {
   readonly machine: string
   readonly token: string
-  readonly lineage: string
+  readonly clusterId: string
   /** Ids. */
   readonly members: readonly string[]
   readonly seq: number
@@ -29,7 +29,7 @@ export const rivalCluster: DiagnosisRule = {
     return oncePerMachine(
       all.flatMap((one) => {
         const main = mainOf(all.filter(({ token }) => token === one.token))
-        return main === undefined || main.lineage === one.lineage
+        return main === undefined || main.clusterId === one.clusterId
           ? []
           : [diagnose(facts, symptoms, one, main)]
       }),
@@ -39,14 +39,14 @@ export const rivalCluster: DiagnosisRule = {
 
 function beginningOf({ machine, seq, event }: Recorded): readonly Beginning[] {
   if (event.kind !== 'cluster.bootstrapped' || event.token === null || machine === null) return []
-  const { token, lineage, members } = event
-  return [{ machine, token, lineage, members, seq }]
+  const { token, clusterId, members } = event
+  return [{ machine, token, clusterId, members, seq }]
 }
 
 /** The cluster that most machines have begun; of equal ones the first. */
 function mainOf(beginnings: readonly Beginning[]): Beginning | undefined {
   const sizeOf = (one: Beginning) =>
-    beginnings.filter(({ lineage }) => lineage === one.lineage).length
+    beginnings.filter(({ clusterId }) => clusterId === one.clusterId).length
   const most = Math.max(...beginnings.map(sizeOf))
   return beginnings.find((one) => sizeOf(one) === most)
 }
@@ -78,11 +78,11 @@ function diagnose(
 }
 
 function joinMainCluster(facts: RunFacts, machine: string): readonly Fix[] {
-  const lineage = mainLineage(facts)
+  const clusterId = mainClusterId(facts)
   const own = facts.starts.find((start) => start.machine === machine)?.config.discovery
-  const main = facts.starts.find((start) => start.lineage === lineage)?.config.discovery
+  const main = facts.starts.find((start) => start.clusterId === clusterId)?.config.discovery
   if (own !== undefined && main !== undefined && own !== main)
     return [rebuildWith(userDataChange(machine, own, main))]
   const start = lastOn(facts, machine)
-  return start === undefined ? [] : [rejoinEmpty(facts, lineage, start, 'not-at-all')]
+  return start === undefined ? [] : [rejoinEmpty(facts, clusterId, start, 'not-at-all')]
 }

@@ -1,4 +1,4 @@
-import { sayNames } from '../../../../base/text/name-list.ts'
+import { formatNameList } from '../../../../base/text/name-list.ts'
 import type { Start } from '../../facts/facts.ts'
 import { etcdMachines } from '../../facts/members.ts'
 import { isAlmost, tokenOf } from '../../facts/separate-cluster.ts'
@@ -28,9 +28,9 @@ export const tokensDiffer: DiagnosisRule = {
     const isMisspelt = tokens.some((one) => tokens.some((other) => isAlmost(one, other)))
     if (first === undefined || tokens.length < 2 || isMisspelt || !(isEach || isNobodyWell))
       return []
-    const sides = [...groups.values()].map((all) => sayNames([...all]))
+    const sides = [...groups.values()].map((all) => formatNameList([...all]))
     const who = isEach
-      ? `${sayNames(machines)} have a discovery token each`
+      ? `${formatNameList(machines)} have a discovery token each`
       : `${sides[0]} got one discovery token, and ${sides.slice(1).join(' and ')} another`
     return [
       {

@@ -1,4 +1,4 @@
-import { sayNames } from '../../../../base/text/name-list.ts'
+import { formatNameList } from '../../../../base/text/name-list.ts'
 import { ownerOf, runningOn } from '../../facts/members.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
@@ -33,7 +33,7 @@ export const badPeerUrl: DiagnosisRule = {
       also: machines.slice(1),
       at: first.at,
       seq: first.seq,
-      sentence: `${whose} was given the peer URL "${url}", which is none without http:// in front. It stands in the log now, and ${sayNames(machines)} ${machines.length === 1 ? 'ends' : 'end'} at each start when they come to it.`,
+      sentence: `${whose} was given the peer URL "${url}", which is none without http:// in front. It stands in the log now, and ${formatNameList(machines)} ${machines.length === 1 ? 'ends' : 'end'} at each start when they come to it.`,
       remedy: `No start mends that, and no other URL. ${backup}, make a new cluster of it on empty disks ("etcdctl snapshot restore FILE" on each machine), and change members by "etcdctl member update", which looks at the URL first.`,
       explains: symptoms.filter(
         (one) =>

@@ -1,4 +1,4 @@
-import { sayNames } from '../../../../base/text/name-list.ts'
+import { formatNameList } from '../../../../base/text/name-list.ts'
 import { joinInTurn } from '../../fixes/sequential-join.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { endings } from '../../symptom.ts'
@@ -9,9 +9,9 @@ export const forceNewCluster: DiagnosisRule = {
   names: ['force-new-cluster-single', 'force-new-cluster-split'],
   detect: (facts, symptoms) =>
     facts.starts.flatMap((start): readonly Finding[] => {
-      const { machine, at, seq, config, lineage } = start
+      const { machine, at, seq, config, clusterId } = start
       if (!config.traits.includes('forced')) return []
-      const struck = [...(facts.lists.get(lineage)?.values() ?? [])].filter(
+      const struck = [...(facts.lists.get(clusterId)?.values() ?? [])].filter(
         ({ removed }) =>
           removed?.by === machine &&
           removed.at >= at &&
@@ -35,9 +35,9 @@ export const forceNewCluster: DiagnosisRule = {
           },
         ]
       }
-      const names = sayNames(gone.map((one) => one.machine))
+      const names = formatNameList(gone.map((one) => one.machine))
       const ended = gone.map((one) => one.start)
-      const moves = joinInTurn(facts, lineage, ended).flat()
+      const moves = joinInTurn(facts, clusterId, ended).flat()
       const isReturn = ended.every((one) => one.at > at)
       return [
         {

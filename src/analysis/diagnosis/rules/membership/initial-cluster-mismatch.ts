@@ -1,4 +1,4 @@
-import { mainLineage, membersOf, urlsIn } from '../../facts/members.ts'
+import { mainClusterId, membersOf, urlsIn } from '../../facts/members.ts'
 import { clusterText, inTurn, startAgain } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { endings, on } from '../../symptom.ts'
@@ -11,8 +11,8 @@ export const listsDiffer: DiagnosisRule = {
   detect: (facts, symptoms) =>
     endings(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
       const { config, at, seq } = start
-      const lineage = mainLineage(facts)
-      const urls = membersOf(facts, lineage).map(({ url }) => url)
+      const clusterId = mainClusterId(facts)
+      const urls = membersOf(facts, clusterId).map(({ url }) => url)
       const named = urlsIn(config.cluster)
       const extra = named.filter((url) => !urls.includes(url))
       const left = urls.filter((url) => !named.includes(url))
@@ -23,7 +23,7 @@ export const listsDiffer: DiagnosisRule = {
         ...(extra.length === 0 ? [] : [`${extra.join(', ')} ${isOrAre(extra)} too many`]),
         ...(left.length === 0 ? [] : [`${left.join(', ')} ${isOrAre(left)} missing`]),
       ]
-      const list = clusterText(facts, lineage, start)
+      const list = clusterText(facts, clusterId, start)
       return [
         {
           name: 'initial-cluster-mismatch',

@@ -1,4 +1,4 @@
-import { mainLineage, membersOf, ownerOf, runningOn } from '../../facts/members.ts'
+import { mainClusterId, membersOf, ownerOf, runningOn } from '../../facts/members.ts'
 import { inTurn } from '../../fixes/fix.ts'
 import { formatStartAdvice, startNewcomer } from '../../fixes/start-added-member.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
@@ -13,14 +13,14 @@ export const learnerBehind: DiagnosisRule = {
       if (symptom.kind !== 'rejected') return []
       const { command } = symptom
       if (!/learner member which is in sync/.test(command.output)) return []
-      const lineage = mainLineage(facts)
-      const listed = membersOf(facts, lineage).find(({ url }) => facts.learners.has(url))
+      const clusterId = mainClusterId(facts)
+      const listed = membersOf(facts, clusterId).find(({ url }) => facts.learners.has(url))
       const machine = ownerOf(facts, listed?.url ?? '')
       const survivor = runningOn(facts, symptom.machine)
       if (listed === undefined || machine === undefined || survivor === undefined) return []
       const isThere = runningOn(facts, machine) !== undefined
       const { at, seq } = symptom
-      const start = startNewcomer(facts, lineage, survivor, { url: listed.url, machine })
+      const start = startNewcomer(facts, clusterId, survivor, { url: listed.url, machine })
       return [
         {
           name: 'learner-behind',

@@ -1,8 +1,8 @@
-import { sayNames } from '../../../../base/text/name-list.ts'
+import { formatNameList } from '../../../../base/text/name-list.ts'
 import { seconds } from '../../../../base/time.ts'
 import type { MemberChange } from '../../../../etcd/client/member-change.ts'
 import type { ClientRequest, RunFacts, Start } from '../../facts/facts.ts'
-import { mainLineage, membersOf, ownerOf } from '../../facts/members.ts'
+import { mainClusterId, membersOf, ownerOf } from '../../facts/members.ts'
 import { type Missing, quorumOf } from '../../facts/quorum.ts'
 import { newcomerIn } from '../../facts/rejected-requests.ts'
 import { clusterText, inTurn, memberMove, startAgain } from '../../fixes/fix.ts'
@@ -15,16 +15,16 @@ import { formatTime } from '../../text.ts'
 export const additionRefused: DiagnosisRule = {
   names: ['member-add-rejected'],
   detect(facts, symptoms) {
-    const lineage = mainLineage(facts)
-    const { present, missing, needed } = quorumOf(facts, lineage)
+    const clusterId = mainClusterId(facts)
+    const { present, missing, needed } = quorumOf(facts, clusterId)
     // Without a quorum nobody would have been added, dead ones on the list or not.
     if (present.length < needed) return []
     return facts.refusals.flatMap((asked): readonly Finding[] => {
       const url = newcomerIn(asked)
       const machine = url === undefined ? undefined : ownerOf(facts, url)
-      const isIn = membersOf(facts, lineage).some((listed) => listed.url === url)
+      const isIn = membersOf(facts, clusterId).some((listed) => listed.url === url)
       if (url === undefined || machine === undefined || isIn) return []
-      const newcomer: Newcomer = { asked, machine, url, lineage }
+      const newcomer: Newcomer = { asked, machine, url, clusterId }
       const dead = missing.find((one) => one.machine !== undefined && one.why !== 'never-started')
       const described =
         dead === undefined
@@ -41,7 +41,7 @@ interface Newcomer {
   readonly asked: ClientRequest
   readonly machine: string
   readonly url: string
-  readonly lineage: string
+  readonly clusterId: string
 }
 
 type Advice = Pick<Finding, 'machine' | 'sentence' | 'remedy' | 'remedyParams' | 'fixes'>
@@ -61,19 +61,19 @@ function removeFirst(
   { machine: dead = '', listed }: Missing,
   missing: readonly Missing[],
 ): Advice {
-  const { asked, machine, lineage } = newcomer
+  const { asked, machine, clusterId } = newcomer
   const hosts = facts.addresses.get(dead) ?? []
   const start = lastStart(facts, machine)
-  const text = start === undefined ? '' : clusterText(facts, lineage, start)
+  const text = start === undefined ? '' : clusterText(facts, clusterId, start)
   const list = text.split(',').filter((pair) => !pair.endsWith(`=${listed.url}`))
   const asking = [
-    [memberMove(facts, lineage, { kind: 'remove', member: dead, hosts })],
-    [memberMove(facts, lineage, addingOf(newcomer))],
+    [memberMove(facts, clusterId, { kind: 'remove', member: dead, hosts })],
+    [memberMove(facts, clusterId, addingOf(newcomer))],
   ]
   const isOne = missing.length === 1
   return {
     machine: dead,
-    sentence: `The cluster refused to add ${machine} at ${formatTime(asked.at)}: ${sayNames(missing.map((one) => one.machine ?? ''))} ${isOne ? 'is still on its list and does' : 'are still on its list and do'} not answer.`,
+    sentence: `The cluster refused to add ${machine} at ${formatTime(asked.at)}: ${formatNameList(missing.map((one) => one.machine ?? ''))} ${isOne ? 'is still on its list and does' : 'are still on its list and do'} not answer.`,
     remedyParams: ['remove', machine],
     remedy: `First "member remove" ${dead}, then "member add" ${machine}, then start it.`,
     fixes: [
@@ -91,22 +91,22 @@ function oneAtATime(
   absent: Missing | undefined,
   survivor: Start | undefined,
 ): Advice {
-  const { asked, machine, lineage } = newcomer
-  const late = membersOf(facts, lineage)
+  const { asked, machine, clusterId } = newcomer
+  const late = membersOf(facts, clusterId)
     .filter(({ at }) => at <= asked.at)
     .at(-1)
   const before = absent?.machine ?? ownerOf(facts, late?.url ?? '') ?? 'the last one'
   const start = lastStart(facts, machine)
   const joining = [
-    [memberMove(facts, lineage, addingOf(newcomer))],
+    [memberMove(facts, clusterId, addingOf(newcomer))],
     ...(start === undefined
       ? []
-      : [[startAgain(start, { 'initial-cluster': clusterText(facts, lineage, start) })]]),
+      : [[startAgain(start, { 'initial-cluster': clusterText(facts, clusterId, start) })]]),
   ]
   const [first] =
     absent === undefined || survivor === undefined
       ? []
-      : startNewcomer(facts, lineage, survivor, { url: absent.listed.url, machine: before }).fixes
+      : startNewcomer(facts, clusterId, survivor, { url: absent.listed.url, machine: before }).fixes
   const joins = inTurn(joining).moves
   const later = joins.map((move) => ({ ...move, afterUs: move.afterUs + seconds(8) }))
   return {

@@ -48,6 +48,6 @@ function removedAsked(
     remedyParams: [start.config.dataDir],
     remedy: `Ask one of the others. To have ${machine} back, "member add" it, empty its data directory (${start.config.dataDir}), and start it with --initial-cluster-state=existing.`,
     explains: [symptom],
-    fixes: [rejoinEmpty(facts, start.lineage, start, 'not-at-all')],
+    fixes: [rejoinEmpty(facts, start.clusterId, start, 'not-at-all')],
   }
 }

@@ -1,5 +1,5 @@
 import type { MemberChange } from '../../../../etcd/client/member-change.ts'
-import { mainLineage } from '../../facts/members.ts'
+import { mainClusterId } from '../../facts/members.ts'
 import { quorumOf } from '../../facts/quorum.ts'
 import { leaverIn } from '../../facts/rejected-requests.ts'
 import { inTurn, memberMove } from '../../fixes/fix.ts'
@@ -13,8 +13,8 @@ export const removalRefused: DiagnosisRule = {
     symptoms.flatMap((symptom): readonly Finding[] => {
       if (symptom.kind !== 'refused' || leaverIn(symptom.asked) === undefined) return []
       const { machine, at, seq, asked } = symptom
-      const lineage = mainLineage(facts)
-      const { missing, members } = quorumOf(facts, lineage)
+      const clusterId = mainClusterId(facts)
+      const { missing, members } = quorumOf(facts, clusterId)
       const dead = missing.find((one) => one.machine !== undefined && one.machine !== machine)
       const common = { name: 'member-remove-rejected', at, seq, explains: [symptom], isProven: true }
       if (dead?.machine === undefined) {
@@ -42,7 +42,7 @@ export const removalRefused: DiagnosisRule = {
           sentence: `The cluster refused to take ${machine} off its list at ${formatTime(asked.at)}: ${dead.machine} does not answer, and without ${machine}, too, there would be no majority.`,
           remedyParams: [machine],
           remedy: `First "member remove" the dead one, ${dead.machine}; then ${machine} can go.`,
-          fixes: [inTurn([[memberMove(facts, lineage, remove)]])],
+          fixes: [inTurn([[memberMove(facts, clusterId, remove)]])],
         },
       ]
     }),

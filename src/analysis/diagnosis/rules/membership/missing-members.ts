@@ -1,5 +1,5 @@
-import { sayNames } from '../../../../base/text/name-list.ts'
-import type { Intervention } from '../../../../world/runtime/action.ts'
+import { formatNameList } from '../../../../base/text/name-list.ts'
+import type { Action } from '../../../../world/runtime/action.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { hostOf, runningOn } from '../../facts/members.ts'
 import type { Missing, Quorum } from '../../facts/quorum.ts'
@@ -19,7 +19,7 @@ export function formatMissing(facts: RunFacts, { missing }: Pick<Quorum, 'missin
   return [...groups.values()]
     .map(
       ({ absence, machines }) =>
-        `${sayNames(machines)} ${formatAbsence(absence, machines.length > 1)}`,
+        `${formatNameList(machines)} ${formatAbsence(absence, machines.length > 1)}`,
     )
     .join('; ')
 }
@@ -51,7 +51,7 @@ function classifyAbsence(facts: RunFacts, { machine, listed, why, at }: Missing)
   }
   if (why !== 'stopped' && why !== 'off') return { why, since }
   const start = facts.starts.findLast((one) => one.machine === machine && one.id === listed.id)
-  if (why === 'stopped' && start?.end?.isMeant === false && start.words !== '')
+  if (why === 'stopped' && start?.end?.violationExpected === false && start.words !== '')
     return { why: 'exited', since, words: start.words }
   return { why: isIdle(facts, machine) ? 'idle' : 'down', since }
 }
@@ -93,7 +93,7 @@ export const isIdle = (facts: RunFacts, machine = ''): boolean =>
 export function bringBack(
   { starts }: RunFacts,
   { machine = '', why }: Missing,
-): readonly Intervention[] {
+): readonly Action[] {
   const last = starts.findLast((start) => start.machine === machine)
   if (why === 'paused') return [{ kind: 'resume', machine }]
   if (why === 'partitioned') return []

@@ -1,4 +1,4 @@
-import { hostOf, isLoopback, mainLineage, membersOf, runningOn } from '../../facts/members.ts'
+import { hostOf, isLoopback, mainClusterId, membersOf, runningOn } from '../../facts/members.ts'
 import { inTurn, startAgain } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { endings, on } from '../../symptom.ts'
@@ -9,7 +9,7 @@ export const newName: DiagnosisRule = {
   detect: (facts, symptoms) =>
     endings(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
       const { config, at, seq } = start
-      const holder = membersOf(facts, mainLineage(facts)).find(
+      const holder = membersOf(facts, mainClusterId(facts)).find(
         ({ url, id }) => config.peerUrls.includes(url) && id !== config.name,
       )
       if (facts.edition !== '0.4' || holder === undefined || isLoopback(holder.url)) return []

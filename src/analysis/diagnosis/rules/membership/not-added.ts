@@ -1,7 +1,7 @@
 import { seconds } from '../../../../base/time.ts'
 import type { MemberChange } from '../../../../etcd/client/member-change.ts'
 import type { RunFacts, Start } from '../../facts/facts.ts'
-import { hostOf, mainLineage, membersOf, ownerOf } from '../../facts/members.ts'
+import { hostOf, mainClusterId, membersOf, ownerOf } from '../../facts/members.ts'
 import { clusterText, inTurn, memberMove, startAgain } from '../../fixes/fix.ts'
 import { isListed } from '../../fixes/sequential-join.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
@@ -23,7 +23,7 @@ function misplaced(
     sentence: `${machine} gives out ${peerUrls.join(', ')}, and the list has ${url} for a new member: no machine has that address.`,
     remedyParams: ['update', peerUrls],
     remedy: `"member update" that place on the list to ${peerUrls.join(', ')}, then start ${machine}.`,
-    fixes: [inTurn([[memberMove(facts, mainLineage(facts), update)], [again]])],
+    fixes: [inTurn([[memberMove(facts, mainClusterId(facts), update)], [again]])],
   }
 }
 
@@ -31,19 +31,19 @@ function misplaced(
 export const notAdded: DiagnosisRule = {
   names: ['not-added'],
   detect(facts, symptoms) {
-    const lineage = mainLineage(facts)
+    const clusterId = mainClusterId(facts)
     const comers = endings(symptoms).filter(
-      ({ start }) => start.config.begins === 'existing' && !isListed(facts, lineage, start),
+      ({ start }) => start.config.begins === 'existing' && !isListed(facts, clusterId, start),
     )
     if (facts.edition === '0.4') return []
     return comers.flatMap(({ machine, start }, place): readonly Finding[] => {
       const { config, at, seq } = start
       const { peerUrls } = config
       const before = comers.slice(0, place).map((one) => one.start)
-      const list = clusterText(facts, lineage, ...before, start)
+      const list = clusterText(facts, clusterId, ...before, start)
       const add: MemberChange = { kind: 'add', member: machine, peerUrls }
       // It was added, but with an address at which there is nobody.
-      const stray = membersOf(facts, lineage).find(
+      const stray = membersOf(facts, clusterId).find(
         ({ url, id }) =>
           ownerOf(facts, url) === undefined && !facts.starts.some((one) => one.id === id),
       )
@@ -60,7 +60,7 @@ export const notAdded: DiagnosisRule = {
               kind: 'now',
               // A leader takes the next one when the last one has been there for five seconds.
               moves: inTurn([
-                [memberMove(facts, lineage, add)],
+                [memberMove(facts, clusterId, add)],
                 [startAgain(start, { 'initial-cluster': list })],
               ]).moves.map((move) => ({ ...move, afterUs: move.afterUs + place * seconds(10) })),
             },

@@ -1,6 +1,6 @@
-import { sayNames } from '../../../../base/text/name-list.ts'
+import { formatNameList } from '../../../../base/text/name-list.ts'
 import { seconds } from '../../../../base/time.ts'
-import type { Intervention } from '../../../../world/runtime/action.ts'
+import type { Action } from '../../../../world/runtime/action.ts'
 import type { RunFacts, Start } from '../../facts/facts.ts'
 import { etcdMachines, hasFormed, hostOf, membersOf, runningOn } from '../../facts/members.ts'
 import { type Missing, type Quorum, quorumOf } from '../../facts/quorum.ts'
@@ -19,8 +19,8 @@ export const quorumLost: DiagnosisRule = {
   detect: (facts, symptoms) =>
     symptoms.flatMap((symptom): readonly Finding[] => {
       if (symptom.kind !== 'no-quorum') return []
-      const { lineage, at, seq } = symptom
-      const quorum = quorumOf(facts, lineage)
+      const { clusterId, at, seq } = symptom
+      const quorum = quorumOf(facts, clusterId)
       const gone = quorum.missing.map(({ machine = '' }) => machine)
       return [
         {
@@ -29,12 +29,12 @@ export const quorumLost: DiagnosisRule = {
           at,
           seq,
           sentence: `${formatPresent(quorum)}: ${formatMissing(facts, quorum)}.`,
-          ...remedyOf(facts, lineage, quorum),
+          ...remedyOf(facts, clusterId, quorum),
           remedyParams: [quorum.present.length, quorum.missing.map(({ why }) => why)],
           explains: symptoms.filter(
             (one) =>
               one === symptom ||
-              (one.kind === 'waits' && one.start.lineage === lineage) ||
+              (one.kind === 'waits' && one.start.clusterId === clusterId) ||
               (one.kind !== 'no-quorum' && gone.includes(one.machine) && one.at >= at),
           ),
         },
@@ -43,7 +43,7 @@ export const quorumLost: DiagnosisRule = {
 }
 
 function formatPresent({ needed, members, present }: Quorum): string {
-  const here = sayNames(present.map(({ machine }) => machine))
+  const here = formatNameList(present.map(({ machine }) => machine))
   const who =
     present.length === 0 ? 'nobody is' : `only ${here} ${present.length === 1 ? 'is' : 'are'}`
   return `${needed} of ${members.length} members have to agree, and ${who} there`
@@ -51,7 +51,7 @@ function formatPresent({ needed, members, present }: Quorum): string {
 
 type Remedy = Pick<Finding, 'remedy' | 'mentionsBackup' | 'fixes'>
 
-function remedyOf(facts: RunFacts, lineage: string, { present, missing, needed }: Quorum): Remedy {
+function remedyOf(facts: RunFacts, clusterId: string, { present, missing, needed }: Quorum): Remedy {
   const [survivor] = present
   const lost = missing.filter(({ why }) => why === 'disk-lost')
   // Who still has a disk brings the majority back without anything being given up.
@@ -68,7 +68,7 @@ function remedyOf(facts: RunFacts, lineage: string, { present, missing, needed }
   const moved = missing.filter(({ why }) => why === 'moved')
   if (moved.length > 0 && survivor !== undefined) {
     const { remedy, fixes } = beginWithOne(facts, survivor, lastOf(facts, moved))
-    if (!hasFormed(facts, lineage)) return { remedy, fixes }
+    if (!hasFormed(facts, clusterId)) return { remedy, fixes }
     const old = 'Give the machines back the addresses that the list has. Where that cannot be:'
     return { remedy: `${old} ${uncapitalize(remedy)}`, fixes }
   }
@@ -76,7 +76,7 @@ function remedyOf(facts: RunFacts, lineage: string, { present, missing, needed }
   if (unbegun.length > 0 && survivor !== undefined) return startFounders(survivor, unbegun)
   const absent = missing.filter(({ why }) => why === 'never-started')
   if (absent.length > 0 && survivor !== undefined && facts.edition === '3.4') {
-    return awaited(facts, lineage, [survivor, ...present.slice(1)], absent)
+    return awaited(facts, clusterId, [survivor, ...present.slice(1)], absent)
   }
   if (back.length === 0) {
     const remedy = 'Begin again with a new cluster, and write the keys back from a backup.'
@@ -86,7 +86,7 @@ function remedyOf(facts: RunFacts, lineage: string, { present, missing, needed }
 }
 
 function returning(facts: RunFacts, back: readonly Missing[]): Remedy {
-  const names = sayNames(back.map(({ machine = '' }) => machine))
+  const names = formatNameList(back.map(({ machine = '' }) => machine))
   const moves = back.flatMap((one) => bringBack(facts, one))
   const areIdle = back.every(({ machine, why }) => {
     return (why === 'off' || why === 'stopped') && isIdle(facts, machine)
@@ -108,11 +108,11 @@ const lastOf = ({ starts, down }: RunFacts, missing: readonly Missing[]): readon
 /** Somebody was added and has not come, or not as a member of this cluster. */
 function awaited(
   facts: RunFacts,
-  lineage: string,
+  clusterId: string,
   [survivor, ...others]: readonly [Start, ...(readonly Start[])],
   absent: readonly Missing[],
 ): Remedy {
-  const own = membersOf(facts, lineage).find(({ id }) => id === survivor.id)
+  const own = membersOf(facts, clusterId).find(({ id }) => id === survivor.id)
   if (own !== undefined && !isFound(facts, own, survivor)) {
     const { remedy, fixes } = beginWithOne(facts, survivor, lastOf(facts, absent))
     const why = `Nobody else can call ${survivor.machine} at ${own.url}: give it an address that leads to it before another one is added.`
@@ -120,25 +120,25 @@ function awaited(
   }
   const stranger = absent
     .map((one) => runningOn(facts, one.machine ?? ''))
-    .find((start) => start !== undefined && start.lineage !== lineage)
+    .find((start) => start !== undefined && start.clusterId !== clusterId)
   if (stranger !== undefined) {
     const { machine, config } = stranger
     return {
       remedy: `Stop ${machine}, empty its data directory (${config.dataDir}), and start it with --initial-cluster-state=existing and the list that "member add" printed.`,
-      fixes: [rejoinEmpty(facts, lineage, stranger, 'anew')],
+      fixes: [rejoinEmpty(facts, clusterId, stranger, 'anew')],
     }
   }
   const [{ listed, machine } = {}] = absent.filter((one) => one.machine !== undefined)
   return listed !== undefined && machine !== undefined
-    ? startNewcomer(facts, lineage, survivor, { url: listed.url, machine })
+    ? startNewcomer(facts, clusterId, survivor, { url: listed.url, machine })
     : beginWithOne(facts, survivor, others)
 }
 
 /** Those who founded a cluster together wait for a majority of them. */
 function startFounders(founder: Start, unbegun: readonly Missing[]): Remedy {
   const { cluster } = founder.config
-  const names = sayNames(unbegun.map(({ machine, listed }) => machine ?? hostOf(listed.url)))
-  const steps = unbegun.flatMap(({ machine, listed: { url } }): readonly Intervention[] => {
+  const names = formatNameList(unbegun.map(({ machine, listed }) => machine ?? hostOf(listed.url)))
+  const steps = unbegun.flatMap(({ machine, listed: { url } }): readonly Action[] => {
     const name = cluster
       .split(',')
       .find((pair) => pair.endsWith(`=${url}`))
@@ -175,7 +175,7 @@ const lostForGood = (facts: RunFacts, survivor: Start, { listed: { id } }: Missi
 })
 
 /** 0.4: the peer port of a member takes another one off the list. */
-const takingOff = ({ machine, config }: Start, id: string): Intervention => ({
+const takingOff = ({ machine, config }: Start, id: string): Action => ({
   kind: 'request',
   id: `cure:remove-${id}`,
   via: machine,

@@ -1,4 +1,4 @@
-import { lastOn, mainLineage } from '../../facts/members.ts'
+import { lastOn, mainClusterId } from '../../facts/members.ts'
 import { rejoinEmpty } from '../../fixes/fix.ts'
 import { isListed } from '../../fixes/sequential-join.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
@@ -12,14 +12,14 @@ export const removedMember: DiagnosisRule = {
     endings(symptoms).flatMap((symptom): readonly Finding[] => {
       const { machine } = symptom
       const start = lastOn(facts, machine) ?? symptom.start
-      const removed = facts.lists.get(start.lineage)?.get(start.id)?.removed
+      const removed = facts.lists.get(start.clusterId)?.get(start.id)?.removed
       const isForced = facts.starts.some(
         (one) => one.machine === removed?.by && one.config.traits.includes('forced'),
       )
       if (removed == null || isForced || start.config.onDisk !== start.id) return []
       const { at, seq } = removed
-      const lineage = mainLineage(facts)
-      const isBack = isListed(facts, lineage, start)
+      const clusterId = mainClusterId(facts)
+      const isBack = isListed(facts, clusterId, start)
       return [
         {
           name: 'removed-member',
@@ -31,7 +31,7 @@ export const removedMember: DiagnosisRule = {
           remedy: `Empty the data directory of ${machine} (${start.config.dataDir}) and start it once more${isBack ? '' : ', after "member add"'}.`,
           explains: on(symptoms, machine),
           isProven: true,
-          fixes: [rejoinEmpty(facts, lineage, start, isBack ? 'anew' : 'not-at-all')],
+          fixes: [rejoinEmpty(facts, clusterId, start, isBack ? 'anew' : 'not-at-all')],
         },
       ]
     }),

@@ -1,4 +1,4 @@
-import { sayNames } from '../../../../base/text/name-list.ts'
+import { formatNameList } from '../../../../base/text/name-list.ts'
 import { addressOf, isLoopback } from '../../facts/members.ts'
 import { type Change, withToken } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
@@ -35,7 +35,7 @@ export const loopbackAdvertised: DiagnosisRule = {
       also: machines,
       at: first.at,
       seq: first.seq,
-      sentence: `${sayNames(machines)} ${machines.length === 2 ? 'both' : 'all'} give out ${first.config.peerUrls[0]} as their peer address. ${isOld ? 'It leads each of them to itself.' : 'To the discovery service that is one member, which came several times.'}`,
+      sentence: `${formatNameList(machines)} ${machines.length === 2 ? 'both' : 'all'} give out ${first.config.peerUrls[0]} as their peer address. ${isOld ? 'It leads each of them to itself.' : 'To the discovery service that is one member, which came several times.'}`,
       remedy: isOld
         ? 'Write "addr: $private_ipv4:4001" and "peer-addr: $private_ipv4:7001" into the cloud-config, and begin again with a new token.'
         : 'Give each an address of its own (--initial-advertise-peer-urls=http://ADDRESS:2380), and begin again with a new token.',

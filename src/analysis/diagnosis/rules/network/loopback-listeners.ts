@@ -10,13 +10,13 @@ export const loopbackListeners: DiagnosisRule = {
   detect: (facts, symptoms) =>
     symptoms.flatMap((symptom): readonly Finding[] => {
       if (symptom.kind !== 'no-quorum' || facts.edition === '0.4') return []
-      const { lineage } = symptom
+      const { clusterId } = symptom
       const hidden = facts.starts.filter(
         (one) =>
-          one.lineage === lineage && one.end === null && one.config.peerListen.every(isHidden),
+          one.clusterId === clusterId && one.end === null && one.config.peerListen.every(isHidden),
       )
       const [first] = hidden
-      if (first === undefined || hidden.length * 2 < membersOf(facts, lineage).length) return []
+      if (first === undefined || hidden.length * 2 < membersOf(facts, clusterId).length) return []
       if (hidden.length < 2) return []
       const machines = hidden.map(({ machine }) => machine)
       const place = first.config.peerListen.join(', ')

@@ -45,7 +45,7 @@ export const movedAddress: DiagnosisRule = {
           sentence: `The list has ${listed.url} for ${machine}, which has ${place} since ${formatTime(at)}. The others cannot call it; it works only as long as it calls them.`,
           remedyParams: [urls],
           remedy: `"member update" ${machine} to ${urls.join(', ')}. --initial-advertise-peer-urls is read at the first start only.`,
-          fixes: [inTurn([[memberMove(facts, start.lineage, change)]])],
+          fixes: [inTurn([[memberMove(facts, start.clusterId, change)]])],
         },
       ]
     }),
@@ -55,7 +55,7 @@ type Hidden = Pick<Finding, 'name' | 'sentence' | 'remedy' | 'remedyParams' | 'f
 
 /** A member that gives out its loopback address, or listens on it. */
 function hidden(facts: RunFacts, start: Start, { url }: Listed, ended: readonly Start[]): Hidden {
-  const { machine, lineage, byHand } = start
+  const { machine, clusterId, byHand } = start
   const name = 'unreachable-peer-address'
   const sentence = isLoopback(url)
     ? `${machine} gave out ${url} as its peer address: there each of the others finds itself, not ${machine}.`
@@ -91,7 +91,7 @@ function hidden(facts: RunFacts, start: Start, { url }: Listed, ended: readonly 
     peerUrls,
   }
   const flags = { 'listen-peer-urls': `http://0.0.0.0:${portOf(url)}` }
-  const update = isLoopback(url) ? [[memberMove(facts, lineage, change)]] : []
+  const update = isLoopback(url) ? [[memberMove(facts, clusterId, change)]] : []
   return {
     name,
     sentence,

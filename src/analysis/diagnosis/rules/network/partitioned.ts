@@ -1,4 +1,4 @@
-import { sayNames } from '../../../../base/text/name-list.ts'
+import { formatNameList } from '../../../../base/text/name-list.ts'
 import { inTurn, startAgain } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { endings, on } from '../../symptom.ts'
@@ -22,7 +22,7 @@ export const partitioned: DiagnosisRule = {
           name: 'partitioned',
           machine,
           ...first,
-          sentence: `${machine} has been cut off from ${sayNames([...others])} since ${formatTime(first.at)}.`,
+          sentence: `${machine} has been cut off from ${formatNameList([...others])} since ${formatTime(first.at)}.`,
           remedy: `Mend the network between them, then start the etcd of ${machine} again. A unit does so by itself.`,
           explains: on(symptoms, machine),
           fixes: [inTurn([[{ kind: 'heal' }], start.byHand === null ? [] : [startAgain(start)]])],

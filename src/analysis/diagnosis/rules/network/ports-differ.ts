@@ -6,9 +6,9 @@ import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /** The peer URL that a member gives out with a port at which it does not listen; undefined when it does. */
 function unheardUrl(facts: RunFacts, start: Start): string | undefined {
-  const { machine, lineage, id, config } = start
+  const { machine, clusterId, id, config } = start
   // After the first start the list counts, and not what is given out.
-  const listed = membersOf(facts, lineage).find((one) => one.id === id)
+  const listed = membersOf(facts, clusterId).find((one) => one.id === id)
   const url = listed?.url ?? config.peerUrls[0] ?? ''
   const isOwn = ownerOf(facts, url) === machine && !isLoopback(url)
   const isHeard = config.peerListen.some((place) => portOf(place) === portOf(url))
@@ -24,11 +24,11 @@ export const portsDiffer: DiagnosisRule = {
       return url === undefined ? [] : [{ start, url }]
     })
     return all.map(({ start, url }): Finding => {
-      const { machine, lineage, config, at, seq } = start
+      const { machine, clusterId, config, at, seq } = start
       const [place = ''] = config.peerListen
       const listen = `http://${hostOf(place)}:${portOf(url)}`
       // One of two members always finds the other; two that nobody finds do not.
-      const isShared = all.filter((one) => one.start.lineage === lineage).length > 1
+      const isShared = all.filter((one) => one.start.clusterId === clusterId).length > 1
       return {
         name: 'ports-differ',
         machine,
@@ -40,7 +40,7 @@ export const portsDiffer: DiagnosisRule = {
         explains: symptoms.filter(
           (one) =>
             (one.machine === machine && isOneOf(one.kind, 'unheard', 'waits')) ||
-            (one.kind === 'no-quorum' && one.lineage === lineage && isShared),
+            (one.kind === 'no-quorum' && one.clusterId === clusterId && isShared),
         ),
         isProven: true,
         fixes: [inTurn([[stopEtcd(start)], [startAgain(start, { 'listen-peer-urls': listen })]])],

@@ -1,4 +1,4 @@
-import { sayNames } from '../../../../base/text/name-list.ts'
+import { formatNameList } from '../../../../base/text/name-list.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { addressOf, hostOf, isLoopback, lastOn } from '../../facts/members.ts'
 import { type Change, userDataChange, withToken } from '../../fixes/fix.ts'
@@ -37,7 +37,7 @@ export const sharedAddress: DiagnosisRule = {
             name: 'shared-address',
             machine: first.machine,
             also: users,
-            sentence: `${sayNames(users)} ${users.length === 2 ? 'both' : 'all'} have the address ${host}, and give it out as their own: whoever calls it reaches itself. So it is with the NAT interface of virtual machines.`,
+            sentence: `${formatNameList(users)} ${users.length === 2 ? 'both' : 'all'} have the address ${host}, and give it out as their own: whoever calls it reaches itself. So it is with the NAT interface of virtual machines.`,
             remedy: `Write $public_ipv4 in place of $private_ipv4, or the address at which the others reach each machine, and begin again with a new token.`,
             fixes: [{ kind: 'rebuild', changes }],
           },
@@ -51,7 +51,7 @@ export const sharedAddress: DiagnosisRule = {
           name: 'address-not-local',
           machine: strangers[0] ?? '',
           also: strangers,
-          sentence: `${sayNames(strangers)} ${strangers.length === 1 ? 'gives' : 'give'} out ${host} as ${strangers.length === 1 ? 'its' : 'their'} peer address, and that is ${owner}.`,
+          sentence: `${formatNameList(strangers)} ${strangers.length === 1 ? 'gives' : 'give'} out ${host} as ${strangers.length === 1 ? 'its' : 'their'} peer address, and that is ${owner}.`,
           remedy: `Write $private_ipv4 in place of ${host} into the user-data, so that each machine gives out its own address, and begin again with a new token.`,
           fixes: [
             { kind: 'rebuild', changes: [...token, ...ownAddresses(facts, strangers, host)] },

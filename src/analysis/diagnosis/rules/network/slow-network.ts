@@ -1,4 +1,4 @@
-import { saySpan } from '../../../../base/text/format-time.ts'
+import { formatElapsed } from '../../../../base/text/format-time.ts'
 import type { Micros } from '../../../../base/time.ts'
 import type { RunFacts, Start } from '../../facts/facts.ts'
 import { runningIn } from '../../facts/members.ts'
@@ -11,8 +11,8 @@ export const slowNetwork: DiagnosisRule = {
   names: ['slow-network'],
   detect: (facts, symptoms) =>
     timingSymptoms(symptoms).flatMap((symptom): readonly Finding[] => {
-      const { lineage } = symptom
-      const members = runningIn(facts, lineage)
+      const { clusterId } = symptom
+      const members = runningIn(facts, clusterId)
       const pairs = members.flatMap((one, place) =>
         members.slice(place + 1).map((other) => ({ one, other, us: roundTrip(facts, one, other) })),
       )
@@ -33,10 +33,10 @@ export const slowNetwork: DiagnosisRule = {
           also: [other.machine],
           at: fault?.at ?? one.at,
           seq: fault?.seq ?? one.seq,
-          sentence: `A message from ${one.machine} to ${other.machine} and back takes up to ${saySpan(us)}; heartbeats come every ${saySpan(heartbeatUs)}, and a leader that is not heard for ${saySpan(electionUs)} is given up.`,
+          sentence: `A message from ${one.machine} to ${other.machine} and back takes up to ${formatElapsed(us)}; heartbeats come every ${formatElapsed(heartbeatUs)}, and a leader that is not heard for ${formatElapsed(electionUs)} is given up.`,
           remedyParams: [flags],
           remedy: `Start every member with ${written}.`,
-          explains: timingSymptoms(symptoms).filter((one) => one.lineage === lineage),
+          explains: timingSymptoms(symptoms).filter((one) => one.clusterId === clusterId),
           fixes: [restartWithTimeouts(members, flags)],
         },
       ]

@@ -1,6 +1,6 @@
-import { sayNames } from '../../../../base/text/name-list.ts'
+import { formatNameList } from '../../../../base/text/name-list.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { lastOn, mainLineage, membersOf } from '../../facts/members.ts'
+import { lastOn, mainClusterId, membersOf } from '../../facts/members.ts'
 import { rejoinEmpty } from '../../fixes/fix.ts'
 import { beginWithOne, isListed } from '../../fixes/sequential-join.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
@@ -18,12 +18,12 @@ export const badDataDir: DiagnosisRule = {
 
 /** More than half of a cluster got old copies: what only the others still know is outvoted. */
 function mostAreOld(facts: RunFacts, symptoms: readonly Symptom[]): Finding | undefined {
-  const lineage = mainLineage(facts)
+  const clusterId = mainClusterId(facts)
   const old = [...facts.odd].filter(([machine, { of }]) => of === machine)
   const machines = old.map(([machine]) => machine)
   const [first] = old
-  const running = facts.starts.filter((one) => one.end === null && one.lineage === lineage)
-  const isMost = old.length * 2 > membersOf(facts, lineage).length
+  const running = facts.starts.filter((one) => one.end === null && one.clusterId === clusterId)
+  const isMost = old.length * 2 > membersOf(facts, clusterId).length
   if (first === undefined || facts.edition === '0.4' || !isMost) return undefined
   const [machine, { at, seq }] = first
   const witness = running.find((one) => !machines.includes(one.machine))
@@ -33,7 +33,7 @@ function mostAreOld(facts: RunFacts, symptoms: readonly Symptom[]): Finding | un
     also: machines,
     at,
     seq,
-    sentence: `${sayNames(machines)} got old copies of their disks back at ${formatTime(at)}. They are the majority, so whatever was written after those copies were made is undone.`,
+    sentence: `${formatNameList(machines)} got old copies of their disks back at ${formatTime(at)}. They are the majority, so whatever was written after those copies were made is undone.`,
     explains: [...on(symptoms, ...machines), ...symptoms.filter(({ kind }) => kind === 'violated')],
     isProven: true,
   }
@@ -51,15 +51,15 @@ const ofEach: DiagnosisRule['detect'] = (facts, symptoms) =>
   [...facts.odd].flatMap(([machine, { of, at, seq }]): readonly Finding[] => {
     const start = lastOn(facts, machine)
     if (start === undefined || start.at < at || facts.edition === '0.4') return []
-    const lineage = mainLineage(facts)
-    const isOnList = isListed(facts, lineage, start)
+    const clusterId = mainClusterId(facts)
+    const isOnList = isListed(facts, clusterId, start)
     const common = {
       machine,
       at,
       seq,
       explains: [...on(symptoms, machine), ...symptoms.filter(({ kind }) => kind === 'violated')],
       isProven: true,
-      fixes: [rejoinEmpty(facts, lineage, start, isOnList ? 'as-itself' : 'not-at-all')],
+      fixes: [rejoinEmpty(facts, clusterId, start, isOnList ? 'as-itself' : 'not-at-all')],
     }
     const anew = `${isOnList ? `"member remove" ${machine}, "member add" it again,` : `"member add" ${machine},`} and start it with an empty data directory and --initial-cluster-state=existing.`
     if (of === null) {

@@ -1,4 +1,4 @@
-import { mainLineage } from '../../facts/members.ts'
+import { mainClusterId } from '../../facts/members.ts'
 import { rejoinEmpty } from '../../fixes/fix.ts'
 import { isListed } from '../../fixes/sequential-join.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
@@ -11,8 +11,8 @@ export const lostDisk: DiagnosisRule = {
   detect: (facts, symptoms) =>
     endings(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
       const disk = facts.lostDisks.findLast((one) => one.machine === machine && one.at < start.at)
-      const lineage = mainLineage(facts)
-      const isKnown = isListed(facts, lineage, start)
+      const clusterId = mainClusterId(facts)
+      const isKnown = isListed(facts, clusterId, start)
       if (disk === undefined || !isKnown || facts.edition === '0.4') return []
       const { at, seq } = disk
       return [
@@ -25,7 +25,7 @@ export const lostDisk: DiagnosisRule = {
           remedyParams: [start.config.dataDir],
           remedy: `"member remove" ${machine}, "member add" it again, empty its data directory (${start.config.dataDir}), and start it with --initial-cluster-state=existing. That flag alone ends in a panic.`,
           explains: on(symptoms, machine),
-          fixes: [rejoinEmpty(facts, lineage, start, 'as-itself')],
+          fixes: [rejoinEmpty(facts, clusterId, start, 'as-itself')],
         },
       ]
     }),

@@ -1,4 +1,4 @@
-import { saySpan } from '../../../../base/text/format-time.ts'
+import { formatElapsed } from '../../../../base/text/format-time.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { runningIn } from '../../facts/members.ts'
 import { quorumOf } from '../../facts/quorum.ts'
@@ -19,22 +19,22 @@ export const slowDisk: DiagnosisRule = {
   names: ['slow-disk'],
   detect: (facts, symptoms) =>
     timingSymptoms(symptoms).flatMap((symptom): readonly Finding[] => {
-      const { lineage } = symptom
+      const { clusterId } = symptom
       const fault = slowedDisk(facts)
       const { machine, at, seq } = fault ?? symptom
       const syncUs = facts.syncUs + (fault?.byUs ?? 0)
-      const members = runningIn(facts, lineage)
+      const members = runningIn(facts, clusterId)
       const heartbeatUs = members[0]?.config.heartbeatUs ?? 0
       const isWarned = symptom.kind === 'slow' && facts.overloaded.has(machine)
       const since = fault === undefined ? '' : `Since ${formatTime(at)} `
       if (syncUs < 5 * heartbeatUs && !isWarned) return []
       const [written, flags] = timeoutFlags(facts, Math.max(syncUs, 5 * heartbeatUs))
-      const span = syncUs > heartbeatUs ? ` (up to ${saySpan(syncUs)})` : ''
+      const span = syncUs > heartbeatUs ? ` (up to ${formatElapsed(syncUs)})` : ''
       const own = members.find((start) => start.machine === machine)
       const isSpare =
         symptom.kind === 'slow' &&
         symptom.call !== undefined &&
-        quorumOf(facts, lineage).needed < members.length
+        quorumOf(facts, clusterId).needed < members.length
       const advice: Pick<Finding, 'remedy' | 'remedyParams' | 'fixes'> =
         own !== undefined && isSpare
           ? {
@@ -52,8 +52,8 @@ export const slowDisk: DiagnosisRule = {
           machine,
           at,
           seq,
-          sentence: `${since}${since === '' ? 'The' : 'the'} disk of ${machine} ${since === '' ? 'needs' : 'has needed'} longer for a write${span} than the leader has between two heartbeats (${saySpan(heartbeatUs)}).`,
-          explains: timingSymptoms(symptoms).filter((one) => one.lineage === lineage),
+          sentence: `${since}${since === '' ? 'The' : 'the'} disk of ${machine} ${since === '' ? 'needs' : 'has needed'} longer for a write${span} than the leader has between two heartbeats (${formatElapsed(heartbeatUs)}).`,
+          explains: timingSymptoms(symptoms).filter((one) => one.clusterId === clusterId),
           ...advice,
         },
       ]

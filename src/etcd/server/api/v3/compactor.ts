@@ -11,14 +11,14 @@ import type { ApiMember } from '../state.ts'
 /** The timer of the next look whether the history is to be compacted. */
 export const COMPACTOR_TIMER = 'compactor'
 
-const LONGEST_US = minutes(60)
+const MAX_US = minutes(60)
 const REVISION_ROUND_US = minutes(5)
 /** Revisions are noted so often within the span that is kept. */
 const NOTES = 10
 
 function roundOf(compaction: AutomaticCompaction): Micros {
   if (compaction.kind === 'revision') return REVISION_ROUND_US
-  return Math.floor(Math.min(compaction.keptUs, LONGEST_US) / NOTES)
+  return Math.floor(Math.min(compaction.keptUs, MAX_US) / NOTES)
 }
 
 /** Begins to look after the history, if flags want it. */
@@ -62,7 +62,7 @@ function dueRevision(
     return revision > 0 && revision !== compactor.done ? revision : undefined
   }
   const { keptUs } = compaction
-  const pauseUs = compactor.isFirst ? keptUs : Math.min(keptUs, LONGEST_US)
+  const pauseUs = compactor.isFirst ? keptUs : Math.min(keptUs, MAX_US)
   return system.monotonic() - compactor.lastUs < pauseUs ? undefined : compactor.revisions[0]
 }
 

@@ -13,11 +13,11 @@ export const DEADLINE_TIMER = 'call-deadline'
 export function limitCall(
   { calls }: ApiMember,
   call: Call,
-  patienceUs: Micros,
+  timeoutUs: Micros,
   system: System,
 ): void {
   calls.limited.set(call.exchange, call)
-  system.setTimer(DEADLINE_TIMER, call.exchange, patienceUs)
+  system.setTimer(DEADLINE_TIMER, call.exchange, timeoutUs)
 }
 
 /**

@@ -112,8 +112,8 @@ function showChange(server: ApiMember, exchange: number, change: Change, system:
   const observer = calls.observers.get(exchange)
   if (observer === undefined) return
   const { call, prefix, key } = observer
-  const isMeant = key === '' ? change.key.startsWith(prefix) : change.key === key
-  if (!isMeant || (key === '' && change.isDelete)) return
+  const violationExpected = key === '' ? change.key.startsWith(prefix) : change.key === key
+  if (!violationExpected || (key === '' && change.isDelete)) return
   if (change.isDelete) {
     calls.observers.delete(exchange)
     whenReadable(server, call, { kind: 'observe', call, prefix }, system)

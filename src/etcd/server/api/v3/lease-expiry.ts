@@ -25,7 +25,7 @@ export const LEASE_TIMER = 'lease-rounds'
 /** Source: etcd v3.4.23, lease/lessor.go, runLoop; expiredLeaseRetryInterval; leaseRevokeRate. */
 const ROUND_US = ms(500)
 const RETRY_US = seconds(3)
-const MOST_ENDS = 500
+const MAX_ENDS = 500
 
 /**
  * Renews a lease on the member that counts: its whole seconds, 0 when it is unknown, and undefined when its time is
@@ -117,7 +117,7 @@ export function onLeaseTimer(server: ApiMember, system: System): void {
     const askedUs = calls.ending.get(id)
     return endsUs <= now && (askedUs === undefined || askedUs + RETRY_US <= now)
   })
-  for (const { id } of due.slice(0, MOST_ENDS)) {
+  for (const { id } of due.slice(0, MAX_ENDS)) {
     calls.ending.set(id, now)
     const { name } = server.config
     tellRoutine(system, { kind: 'lease.expired', name, lease: id, clockUs: now })
@@ -133,7 +133,7 @@ export function onLeaseTimer(server: ApiMember, system: System): void {
 }
 
 /** Source: etcd v3.4.23, lease/lessor.go, maxLeaseCheckpointBatchSize. */
-const MOST_NOTES = 1000
+const MAX_NOTES = 1000
 
 /** Notes in the log what long leases have left. Source: lease/lessor.go, checkpointScheduledLeases. */
 function noteDue(server: ApiMember, now: Micros, system: System): void {
@@ -142,8 +142,8 @@ function noteDue(server: ApiMember, now: Micros, system: System): void {
     const remainingTtl = dueNote(lease, now)
     if (remainingTtl !== undefined) due.push({ id: lease.id, remainingTtl })
   }
-  for (let from = 0; from < due.length; from += MOST_NOTES) {
-    noteAll(server, due.slice(from, from + MOST_NOTES), system)
+  for (let from = 0; from < due.length; from += MAX_NOTES) {
+    noteAll(server, due.slice(from, from + MAX_NOTES), system)
   }
 }
 

@@ -37,12 +37,12 @@ function isClosed(server: ApiMember, call: Call, system: System): boolean {
   return refused !== undefined
 }
 
-const MOST_ACTION = 2
+const MAX_ACTION = 2
 
 /** Source: etcd v3.4.23, etcdserver/api/v3rpc/maintenance.go. */
 export const MAINTENANCE_HANDLERS: Handlers<'etcdserverpb.Maintenance/'> = {
   'etcdserverpb.Maintenance/Alarm': (server, call, request, system) => {
-    const isKnown = request.action <= MOST_ACTION && request.action >= 0
+    const isKnown = request.action <= MAX_ACTION && request.action >= 0
     const task = isKnown ? ({ kind: 'answer', call } as const) : ({ kind: 'panic' } as const)
     propose(server, { call, operation: { kind: 'alarm', request }, task }, system)
   },

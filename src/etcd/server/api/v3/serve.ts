@@ -59,8 +59,8 @@ export function handleGateway(server: ApiMember, asked: RoutedRequest, system: S
     const { exchange } = recipient
     const call: Call = { exchange, method, face: 'gateway', token: metadata.token }
     const timeout = headerOf(request.headers, 'Grpc-Timeout')
-    const patienceUs = readTimeout(timeout ?? '')
-    if (patienceUs !== undefined) limitCall(server, call, patienceUs, system)
+    const timeoutUs = readTimeout(timeout ?? '')
+    if (timeoutUs !== undefined) limitCall(server, call, timeoutUs, system)
     else if (timeout !== undefined) {
       refuseText(call, { code: 3, text: `invalid grpc-timeout: ${timeout}` }, system)
       return
@@ -95,8 +95,8 @@ export function handleRpc(
   if (name in METHODS) {
     const method = name as MethodName
     const call: Call = { exchange, method, face: 'rpc', token: metadata.token }
-    const patienceUs = readTimeout(headerOf(request.headers, 'Grpc-Timeout') ?? '')
-    if (patienceUs !== undefined) limitCall(server, call, patienceUs, system)
+    const timeoutUs = readTimeout(headerOf(request.headers, 'Grpc-Timeout') ?? '')
+    if (timeoutUs !== undefined) limitCall(server, call, timeoutUs, system)
     begin(server, call, request, metadata, system)
     return
   }
@@ -137,7 +137,7 @@ function begin(
   }
   if (isStream) openStream(server, call, needsLeader, system)
   for (const message of messages) take(server, call, message, system)
-  if (isStream && request.isOpen !== true) closeHalf(server, call.exchange, system)
+  if (isStream && request.isOpen !== true) closeSend(server, call.exchange, system)
 }
 
 function readOne(name: MessageName, body: string): ReturnType<typeof readMessages> {
@@ -178,7 +178,7 @@ const isSerializable = (message: object | undefined): boolean =>
 /** Streams that end when the client has sent everything; a watch goes on. */
 const ENDING: ReadonlySet<MethodName> = new Set(['etcdserverpb.Lease/LeaseKeepAlive'])
 
-function closeHalf(server: ApiMember, exchange: number, system: System): void {
+function closeSend(server: ApiMember, exchange: number, system: System): void {
   const stream = server.calls.streams.get(exchange)
   if (stream === undefined) return
   updateStream(server, exchange, { isHalfClosed: true })
@@ -195,7 +195,7 @@ export function takeFurther(
   const call = server.calls.streams.get(input.exchange)?.call
   if (call === undefined) return
   if (input.kind === 'half-closed') {
-    closeHalf(server, input.exchange, system)
+    closeSend(server, input.exchange, system)
     return
   }
   const body = typeof input.body === 'string' ? input.body : ''

@@ -10,7 +10,7 @@ import type { OpenStream } from './state.ts'
 export const LEADER_TIMER = 'stream-leader'
 
 /** Source: etcd v3.4.23, etcdserver/api/v3rpc/interceptor.go, maxNoLeaderCnt. */
-const MOST_LEADERLESS = 3
+const MAX_LEADERLESS = 3
 
 /** Notes a stream that has just been opened. */
 export function openStream(
@@ -74,6 +74,6 @@ export function onLeaderTimer(server: ApiMember, system: System): void {
     return
   }
   armLeaderTimer(server, system)
-  if (calls.leaderlessCount < MOST_LEADERLESS) return
+  if (calls.leaderlessCount < MAX_LEADERLESS) return
   for (const { call } of needing) fail(server, call, 'no-leader', system)
 }

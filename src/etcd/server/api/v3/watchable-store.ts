@@ -20,9 +20,9 @@ export const PROGRESS_TIMER = 'watch-progress'
 
 /** Source: etcd v3.4.23, mvcc/watchable_store.go, syncWatchersLoop and maxWatchersPerSync. */
 const ROUND_US = ms(100)
-const MOST_WATCHERS = 512
+const MAX_WATCHERS = 512
 /** Source: etcd v3.4.23, mvcc/watcher_group.go, watchBatchMaxRevs. */
-const MOST_REVISIONS = 1000
+const MAX_REVISIONS = 1000
 /** Source: etcd v3.4.23, etcdserver/api/v3rpc/grpc.go, grpcOverheadBytes. */
 const OVERHEAD_BYTES = 512 * 1024
 
@@ -165,14 +165,14 @@ function fragmentsOf(message: WatchMessage, mostBytes: number): readonly WatchMe
 export function onHistoryTimer(server: ApiMember, system: System): void {
   const { calls, backend } = server
   const { keys } = backend
-  for (const number of [...calls.late].slice(0, MOST_WATCHERS)) {
+  for (const number of [...calls.late].slice(0, MAX_WATCHERS)) {
     const watcher = calls.watchers.get(number)
     if (watcher === undefined) continue
     if (watcher.next < keys.compacted) {
       tellCompacted(server, number, watcher, system)
       continue
     }
-    const wanted = { from: watcher.next, mostRevisions: MOST_REVISIONS }
+    const wanted = { from: watcher.next, mostRevisions: MAX_REVISIONS }
     const { changes, next } = historyFrom(keys, watcher, wanted)
     calls.watchers.set(number, { ...watcher, next })
     const own = changes.filter((change) => isOfInterest(watcher, change))

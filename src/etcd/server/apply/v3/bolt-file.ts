@@ -9,7 +9,7 @@ const PAGE_HEAD_BYTES = 16
 /** Of an entry's place, length and the like, which stand in front of all keys and values of a page. */
 const ITEM_HEAD_BYTES = 16
 /** A bucket up to this size stands in the place of its own value. */
-const MOST_INLINE_BYTES = PAGE_BYTES / 4
+const MAX_INLINE_BYTES = PAGE_BYTES / 4
 
 const PAGE_KIND = { branch: 1, leaf: 2, meta: 4 } as const
 const MAGIC = 0xed0cdaed
@@ -56,7 +56,7 @@ const sizeOf = ({ key, value }: Item): number => ITEM_HEAD_BYTES + key.length + 
 
 function bucketValue(pages: string[], items: readonly Item[]): string {
   const size = items.reduce((sum, item) => sum + sizeOf(item), PAGE_HEAD_BYTES)
-  const isInline = size <= MOST_INLINE_BYTES
+  const isInline = size <= MAX_INLINE_BYTES
   const root = isInline ? 0 : addTree(pages, items)
   return `${little(root, 8)}${little(0, 8)}${isInline ? pageOf(0, items) : ''}`
 }

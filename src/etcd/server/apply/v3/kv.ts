@@ -76,7 +76,7 @@ export const transact: Carrier<'txn'> = (replica, request, system) => {
 }
 
 /** How long a removal of old changes takes at most, in microseconds. */
-const LONGEST_REMOVAL_US = 900
+const MAX_REMOVAL_US = 900
 
 /**
  * Compacts the history. The removal is done at once.
@@ -92,7 +92,7 @@ export const compact: Carrier<'compaction'> = (replica, { revision }, system) =>
   for (const change of keys.changes) used += storedSize(change)
   backend.size = { ...backend.size, used: Math.min(backend.size.file, 16_384 + used) }
   if (applied.index > backend.replaysTo) {
-    const tookUs = system.draw('compaction-time', 100, LONGEST_REMOVAL_US)
+    const tookUs = system.draw('compaction-time', 100, MAX_REMOVAL_US)
     say(system, 'I', 'mvcc', `store.index: compact ${revision}`)
     say(system, 'I', 'mvcc', `finished scheduled compaction at ${revision} (took ${tookUs}µs)`)
   }

@@ -14,7 +14,7 @@ import {
 } from './internal-raft-request.ts'
 
 /** Microseconds that a refused request takes at most. */
-const LONGEST_US = 80
+const MAX_US = 80
 
 /**
  * Says that a request was refused when it was applied; every member does.
@@ -22,7 +22,7 @@ const LONGEST_US = 80
  * Source: etcd v3.4.23, etcdserver/util.go, warnOfFailedRequest.
  */
 export function sayFailed(logged: LoggedOperation, why: FailureName, system: System): void {
-  const took = `${system.draw('refusal-time', 8, LONGEST_US)}.${system.draw('refusal-time', 1, 999)}µs`
+  const took = `${system.draw('refusal-time', 8, MAX_US)}.${system.draw('refusal-time', 1, 999)}µs`
   const what = `failed to apply request ${goQuote(requestText(logged))} with response ""`
   say(system, 'W', 'etcdserver', `${what} took (${took}) to execute, err is ${innerText(why)}`)
 }

@@ -1,6 +1,6 @@
 import type { EtcdConfigured } from '../../../../../etcd/shared/event.ts'
 import type { RunFacts, StartStep } from '../../../facts/facts.ts'
-import { hostOf, mainLineage, placeOf, portOf } from '../../../facts/members.ts'
+import { hostOf, mainClusterId, placeOf, portOf } from '../../../facts/members.ts'
 import { type Fix, type Flags, inTurn, startAgain, withFlags } from '../../../fixes/fix.ts'
 import type { Symptom } from '../../../symptom.ts'
 
@@ -87,7 +87,7 @@ export function withPorts(refused: Refused): Flags {
 
 /** What somebody most likely meant; undefined when nobody can tell. */
 export function correctedValue(facts: RunFacts, flag: string, value: string): string | undefined {
-  if (flag === 'initial-cluster-state') return mainLineage(facts) === '' ? 'new' : 'existing'
+  if (flag === 'initial-cluster-state') return mainClusterId(facts) === '' ? 'new' : 'existing'
   if (flag.endsWith('-urls')) {
     const port = flag.includes('peer') ? '2380' : '2379'
     const urls = value.split(',').map((url) => withPort(`http://${placeOf(url.trim())}`, port))

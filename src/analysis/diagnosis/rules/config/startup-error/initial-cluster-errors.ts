@@ -1,4 +1,4 @@
-import { addressOf, hostOf, mainLineage, ownerOf, portOf } from '../../../facts/members.ts'
+import { addressOf, hostOf, mainClusterId, ownerOf, portOf } from '../../../facts/members.ts'
 import {
   type ErrorPattern,
   entryOf,
@@ -36,7 +36,7 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
       const own = entry?.split('=')[0]
       const url = given(refused, 'initial-advertise-peer-urls')
       // Whoever joins has to be added first; that is told by another cause.
-      const isJoiner = refused.config?.begins === 'existing' && mainLineage(refused.facts) !== ''
+      const isJoiner = refused.config?.begins === 'existing' && mainClusterId(refused.facts) !== ''
       if (own === undefined && isJoiner) return undefined
       if (own === undefined && url !== '') {
         const list = `${given(refused, 'initial-cluster')},${name}=${url}`
