@@ -1,4 +1,4 @@
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import type { Ended } from './describe-views.ts'
 import {
   bugOption,
@@ -53,6 +53,7 @@ export function describeExplore(program: Command, terminal: Terminal, ended: End
     .option('--most <N>', 'storms for each bug, at most; 1000 when left out', parseBail)
     .option('--for <TIME>', 'end the search after this time, e.g. 10m', parseTime)
     .option('--jobs <N>', 'look in so many processes; one for each core when left out', parseJobs)
+    .addOption(new Option('--worker').hideHelp())
     .action(async (names: string[], options) => {
       const { bugs } = await import('./commands/bugs.ts')
       ended(await bugs(names, options, terminal))

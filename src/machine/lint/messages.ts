@@ -18,7 +18,7 @@ type Address = { option: string; value: string; replacement: string }
 const EXAMPLE_URL = 'https://discovery.etcd.io/506f6c1bc729377252232a0121247119'
 
 /** The file in which coreos-cloudinit writes the options of a section. */
-export const GENERATED_DROP_IN = '20-cloudinit.conf'
+const GENERATED_DROP_IN = '20-cloudinit.conf'
 
 export const UNIT_COMMANDS = [
   'start',

@@ -14,14 +14,17 @@ export interface BugsOptions {
   readonly for?: number
   /** Processes that look for them; one for each core when left out. */
   readonly jobs?: number
+  /** Set for the child processes of `--jobs`, which print each result as a line of JSON. */
+  readonly worker?: boolean
 }
 
-/** What a search has come to. */
-interface Score {
-  /** How many bugs are found. */
-  readonly count: number
-  /** Decisions of the smallest stories that show them, in any order; of those that are as small as can be. */
-  readonly sizes: readonly number[]
+/** The result of the search for one bug. */
+interface BugResult {
+  readonly isFound: boolean
+  /** The size of the shrunk scenario; null unless it is minimal. */
+  readonly decisions: number | null
+  /** The line to print. */
+  readonly line: string
 }
 
 /** As long as `shrink` takes at most when it is not told otherwise. */
@@ -44,13 +47,23 @@ export async function bugs(
     }
     return 0
   }
+  if (options.worker === true) {
+    for (const result of scoreHere(named, options, terminal)) out(`${JSON.stringify(result)}\n`)
+    return 0
+  }
   const calm = named.filter(({ isCalm }) => isCalm !== undefined)
   for (const { name, isCalm } of calm) out(`not looked for: ${name}: ${isCalm}\n`)
   const chosen = named.filter((bug) => !calm.includes(bug))
   const jobs = again === undefined ? 1 : Math.min(options.jobs ?? cores, chosen.length)
-  const { count, sizes } = await (jobs > 1
-    ? scoreElsewhere(chosen, jobs, options, terminal)
-    : scoreHere(chosen, options, terminal))
+  const results: BugResult[] = []
+  const report = (result: BugResult): void => {
+    results.push(result)
+    out(`${result.line}\n`)
+  }
+  if (jobs > 1) await scoreElsewhere(chosen, jobs, options, terminal, report)
+  else for (const result of scoreHere(chosen, options, terminal)) report(result)
+  const count = results.filter(({ isFound }) => isFound).length
+  const sizes = results.flatMap(({ decisions }) => decisions ?? [])
   const median = [...sizes].sort((one, other) => one - other)[Math.floor(sizes.length / 2)]
   const small =
     median === undefined ? '' : `; median of ${sizes.length} shrunk stories: ${median} decisions`
@@ -58,31 +71,28 @@ export async function bugs(
   return count === chosen.length ? 0 : 1
 }
 
-function scoreHere(
+function* scoreHere(
   chosen: readonly BugSwitch[],
   { most = 1000, for: forUs = Number.POSITIVE_INFINITY }: BugsOptions,
-  { out, name: program }: Terminal,
-): Score {
+  { name: program }: Terminal,
+): Generator<BugResult> {
   const deadline = Date.now() + forUs / 1000
   const isOver = (): boolean => Date.now() > deadline
-  const sizes: number[] = []
-  let count = 0
   for (const { bug, found, storms } of scoreBugs(chosen, { most, isOver })) {
     const name = bug.name.padEnd(26)
     if (found === null) {
-      out(`missed  ${name} after ${storms} storms\n`)
+      yield { isFound: false, decisions: null, line: `missed  ${name} after ${storms} storms` }
       continue
     }
-    count += 1
     const until = Math.min(deadline, Date.now() + SHRINKS_MS)
     const shrunk = shrinkScored(bug, found.seed, { isOver: () => Date.now() > until })
-    if (shrunk.isMinimal) sizes.push(shrunk.decisions)
-    const size = shrunk.isMinimal ? `${shrunk.decisions} decisions` : 'not yet small'
+    const decisions = shrunk.isMinimal ? shrunk.decisions : null
+    const size = decisions === null ? 'not yet small' : `${decisions} decisions`
     const repeat = `${program} run ${found.word} --seed ${found.seed} --bug ${bug.name}`
     const rule = sayRule(found.breach.rule)
-    out(`found   ${name} after ${storms} storms, by ${rule}, ${size}: ${repeat}\n`)
+    const line = `found   ${name} after ${storms} storms, by ${rule}, ${size}: ${repeat}`
+    yield { isFound: true, decisions, line }
   }
-  return { count, sizes }
 }
 
 /** The same in several processes of this command, each with its share of the bugs. */
@@ -90,24 +100,15 @@ async function scoreElsewhere(
   chosen: readonly BugSwitch[],
   jobs: number,
   { most = 1000, for: forUs }: BugsOptions,
-  { again: [program = '', ...first] = [], out }: Terminal,
-): Promise<Score> {
+  { again: [program = '', ...first] = [] }: Terminal,
+  report: (result: BugResult) => void,
+): Promise<void> {
   const limits = ['--most', `${most}`, ...(forUs === undefined ? [] : ['--for', `${forUs}us`])]
-  const scores = Array.from({ length: jobs }, async (_, job) => {
+  const workers = Array.from({ length: jobs }, async (_, job) => {
     const names = chosen.filter((_, place) => place % jobs === job).map(({ name }) => name)
-    const words = [...first, 'bugs', ...names, '--score', '--jobs', '1', ...limits]
+    const words = [...first, 'bugs', ...names, '--score', '--worker', ...limits]
     const child = spawn(program, words, { stdio: ['ignore', 'pipe', 'inherit'] })
-    const lines: string[] = []
-    for await (const line of createInterface({ input: child.stdout })) {
-      if (/^(found|missed) /.test(line)) out(`${line}\n`)
-      lines.push(line)
-    }
-    return lines
+    for await (const line of createInterface({ input: child.stdout })) report(JSON.parse(line))
   })
-  const lines = (await Promise.all(scores)).flat()
-  const sizes = lines.flatMap((line) => {
-    const [, size] = /^found .*, (\d+) decisions: /.exec(line) ?? []
-    return size === undefined ? [] : [Number(size)]
-  })
-  return { count: lines.filter((line) => line.startsWith('found ')).length, sizes }
+  await Promise.all(workers)
 }
